@@ -343,7 +343,8 @@ absl::StatusOr<std::pair<node_id, replica_info>> group_admin::find_leader(const 
     if (!found.waiting_founders().voters().empty())
       try_to_create(name, group->kind(), {}, found).IgnoreError();
   } while (pause());
-  return absl::UnavailableError(absl::StrCat(name, " has no leader"));
+  return absl::UnavailableError(absl::StrCat(
+      name, " has no leader", last_failure_.empty() ? "" : " that answers; ", last_failure_));
 }
 
 // A host that has just started needs a moment to make itself known.
@@ -394,7 +395,9 @@ absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id f
 absl::StatusOr<replica_info> group_admin::prepare_move(const std::string& name, node_id from,
                                                        node_id to, const std::string& address) {
   TROUPE_TRY(storage::check_group_name(name));
-  if (from == to) return absl::InvalidArgumentError("a replica moves to another host");
+  if (from == to)
+    return absl::InvalidArgumentError(
+        "the source and the target of a move must be different hosts");
   if (to && !address.empty()) name_host(to, address);
   TROUPE_TRY_LET(const auto leader, find_leader(name));
   for (const auto host : {is_gone(from) ? node_id() : from, to}) TROUPE_TRY(find_host(host, name));

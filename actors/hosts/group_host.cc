@@ -322,9 +322,10 @@ absl::Status group_host::create(const std::string& group, const std::string& kin
        !(why = p_->why_unfounded()).empty() && !p_->exits.await(std::chrono::milliseconds(20));)
     if (time_until(deadline) == duration()) return absl::UnavailableError(why);
   if (p_->has_group(group, kind, deadline)) return absl::OkStatus();
+  const bool keeps_losses = on.empty() && p_->permanent_kinds.contains(kind);
   if (on.empty()) on = p_->founders_of(group, kind);
   return p_->administer(time_until(deadline), [&](group_admin& admin) {
-    if (p_->permanent_kinds.contains(kind)) admin.keep_losses();
+    if (keeps_losses) admin.keep_losses();
     return admin.create(group, kind, on);
   });
 }

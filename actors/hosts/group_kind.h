@@ -22,7 +22,7 @@ struct group_kind {
   // lacks. 0: one on each host of `cluster`.
   size_t replicas = 0;
   // The program relies on the data of these groups. So once one was removed, it counts as lost, and
-  // group_host::create does not make an empty one in its place.
+  // group_host::create makes an empty one in its place only if the call names the hosts.
   bool is_permanent = false;
 };
 

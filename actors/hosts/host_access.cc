@@ -1,27 +1,44 @@
 #include "actors/hosts/host_access.h"
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/routing.h"
 
 namespace troupe {
 namespace {
 
+std::string command_in(const proto::HostRequest& request) {
+  const auto& wish = request.wish();
+  if (request.has_found()) return "init";
+  if (request.has_start()) return "a replica of " + request.start().name();
+  if (request.has_stop()) return "the deletion of " + request.stop().name();
+  if (!request.has_wish()) return request.ShortDebugString();
+  if (wish.is_removed()) return "remove-group " + wish.name();
+  return wish.wished().empty()
+             ? "unpin " + wish.name()
+             : absl::StrCat(wish.name(), " on hosts ", absl::StrJoin(wish.wished(), ","));
+}
+
 needed_access access_for_host_command(const std::string& bytes) {
   proto::HostRequest request;
   if (!request.ParseFromString(bytes) || request.has_announce() || request.has_news())
     return {access_role::member};
   if (request.has_list() || request.has_catalog()) return {};
-  return {access_role::operator_role, request.ShortDebugString()};
+  return {access_role::operator_role, command_in(request)};
 }
 
 needed_access access_for_cluster_map(frames_view commands) {
   proto::ClusterMapCommand command;
-  const bool is_of_operator = commands.size() == 1 &&
-                              command.ParseFromString(std::string(*commands.begin())) &&
-                              (command.has_drain() || command.has_undrain() || command.has_pause());
-  return {is_of_operator ? access_role::operator_role : access_role::member,
-          command.ShortDebugString()};
+  if (commands.size() == 1 && command.ParseFromString(std::string(*commands.begin()))) {
+    if (command.has_drain())
+      return {access_role::operator_role, absl::StrCat("drain ", command.drain())};
+    if (command.has_undrain())
+      return {access_role::operator_role, absl::StrCat("undrain ", command.undrain())};
+    if (command.has_pause())
+      return {access_role::operator_role, command.pause() ? "pause-moves" : "resume-moves"};
+  }
+  return {access_role::member, "a change of the list of hosts"};
 }
 
 }  // namespace

@@ -87,6 +87,11 @@ std::vector<replica_set::replica> replica_set::catalog() const {
   return records;
 }
 
+size_t replica_set::count_records() const {
+  const std::lock_guard lock(mutex_);
+  return replicas_.size();
+}
+
 std::vector<raft> replica_set::nodes() const {
   const std::lock_guard lock(mutex_);
   auto found = exiting_;

@@ -80,6 +80,7 @@ class replica_set {
   std::optional<replica> find(group_id group) const;
   // Whether the record of this group's name is LIVE and of the same generation.
   bool has_live(const proto::Group& group) const;
+  size_t count_records() const;
   // Those that are LIVE.
   std::vector<replica> all() const;
   std::vector<replica> catalog() const;

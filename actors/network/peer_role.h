@@ -8,6 +8,7 @@
 #include <string>
 
 #include "actors/command_format.h"
+#include "actors/core/messages.h"
 #include "actors/network/encryption.h"
 #include "caf/message.hpp"
 

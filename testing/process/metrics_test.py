@@ -60,7 +60,7 @@ class MetricsTest(unittest.TestCase):
         with open(RULES, encoding='ascii') as file:
             used = set(re.findall(r'troupe_\w+', ' '.join(re.findall(r'expr: (.*)', file.read()))))
         only_with_tls = {'troupe_certificate_expiry_timestamp_seconds'}
-        only_at_hosts = {name for name in used if name.startswith(('troupe_groups', 'troupe_host'))}
+        only_at_hosts = {name for name in used if re.match('troupe_(groups|host|moves|plan)', name)}
         self.assertEqual(used - {re.sub('{.*', '', name) for name in now},
                          only_with_tls | only_at_hosts)
 

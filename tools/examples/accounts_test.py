@@ -186,6 +186,11 @@ class AccountsTest(unittest.TestCase):
         self.assertEqual((code, out), (ctl.DONE, f'{backup} has 16 of 16 groups\n'), said)
         self.check_all_payments()
 
+        groups = f'{self.hosts[0].directory}/data/groups'
+        for shard, host, why in (4, 2, 'of host 1, not of host 2'), (3, 1, 'another shard'):
+            self.assertIn(why, ctl.run(0, 'restore', f'{backup}/entities-4.backup',
+                                       f'{groups}/entities-{shard}', f'{host}=a:1')[2])
+
         copy = self.host(5)
         restore = ('restore', backup, f'{copy.directory}/data', f'1=127.0.0.1:{copy.raft_port}')
         self.assertEqual(ctl.run(0, *restore)[0], ctl.DONE)

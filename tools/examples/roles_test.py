@@ -29,7 +29,8 @@ class RolesTest(unittest.TestCase):
 
     def setUp(self):
         self.port = nodes.free_ports(3)
-        self.files = certificates.make('node=127.0.0.1,db', 'alice=alice', 'web=127.0.0.1,web', 'nobody')
+        self.files = certificates.make('node=127.0.0.1,db', 'alice=alice', 'web=127.0.0.1,web',
+                                       'nobody')
 
     def test_a_client_only_asks_an_operator_is_logged_and_only_a_member_joins(self):
         roles = ['--troupe.tls-members=db', '--troupe.tls-operators=alice',
@@ -43,9 +44,11 @@ class RolesTest(unittest.TestCase):
                       ['--group=entities-3', 'backup', backup],
                       ['--group=entities-3', 'retry-failures']):
             self.assertEqual(self.ctl('web', *words)[0], ctl.REFUSED, words)
-        self.assertNotEqual(self.ctl('web', 'backup', backup + '-all')[0], ctl.DONE)
+        code, said = self.ctl('web', 'backup', backup + '-all')
+        self.assertNotEqual(code, ctl.DONE, said)
         self.assertIn('client web may not ask for retry-failures in entities-3', self.log(first))
-        self.assertEqual(self.ctl('alice', 'backup', backup)[0], ctl.DONE)
+        code, said = self.ctl('alice', 'backup', backup)
+        self.assertEqual(code, ctl.DONE, said)
         self.assertIn('operator alice asks for backup in entities-3', self.log(first))
 
         intruder = self.host(1, 'web')

@@ -21,7 +21,7 @@ bool host_asker::ask(node_id id, admin_request request,
 void host_asker::survey(host_ids ids, const std::string& name, duration timeout,
                         std::function<void(host_survey)> then) {
   struct open_survey {
-    std::function<void(host_survey)> then;
+    std::function<void(host_survey)> on_complete;
     host_survey found = {};
     size_t awaited = 0;
   };
@@ -34,7 +34,7 @@ void host_asker::survey(host_ids ids, const std::string& name, duration timeout,
       if (proto::HostReply reply; answer.code == raft_errc::none &&
                                   reply.ParseFromString(answer.bytes) && reply.id() == id.value)
         open->found.replies[id] = std::move(reply);
-      if (--open->awaited == 0) open->then(std::move(open->found));
+      if (--open->awaited == 0) open->on_complete(std::move(open->found));
     };
     if (ask(id, to_admin_request(request, timeout), on_reply)) ++open->awaited;
   }

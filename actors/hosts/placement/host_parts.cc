@@ -76,11 +76,15 @@ std::string host_parts::why_unfounded() const {
            "found another cluster, run `ctl init`";
   }
   if (!announcement || expect_hosts == 0) return "";
-  const auto joined =
-      announcement->get(threads->now()).value_or(proto::Announcement()).cluster_map().last_id();
-  const auto is_of_program = [](const auto& r) { return r.record.name() != system_group; };
-  if (joined >= expect_hosts || std::ranges::any_of(replicas->catalog(), is_of_program)) return "";
-  return absl::StrCat(joined, " of ", expect_hosts, " expected hosts have joined");
+  if (replicas->count_records() > (replicas->find(system_group) ? 1 : 0)) return "";
+  const auto last = announcement->get(threads->now()).value_or(proto::Announcement());
+  const auto up = std::ranges::count(last.hosts(), "up", &proto::Announcement::Host::state);
+  if (std::cmp_less(up, expect_hosts))
+    return absl::StrCat("the planner has seen ", up, " of the ", expect_hosts, " expected hosts");
+  const auto is_whole = [](const auto& host) { return host.awaits().empty(); };
+  return std::ranges::all_of(last.hosts(), is_whole)
+             ? ""
+             : absl::StrCat(system_group, " does not have all its replicas yet");
 }
 
 std::string host_parts::why_unplaced() const {

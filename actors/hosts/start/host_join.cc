@@ -1,6 +1,9 @@
 #include "actors/hosts/start/host_join.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <random>
 #include <thread>
 #include <utility>
@@ -101,6 +104,7 @@ class newcomer {
     for (const auto& [address, reply] : found.hosts)
       for (const auto& host : reply.hosts()) links_.insert(pool_.open(host.address()));
     std::vector<peer_actor> servers;
+    servers.reserve(links_.size());
     for (const auto& link : links_) servers.push_back(link->actor());
     proto::ClusterMapCommand command;
     if (!id_) *command.mutable_join() = entry_;
@@ -122,7 +126,11 @@ class newcomer {
             system_, [&] { return servers; }, m, timeout, timeout, has_cluster_map))
       return cluster_map;
     if (is_refused) return absl::UnavailableError("its certificate is not in their tls-members");
-    return absl::UnavailableError(absl::StrCat("the group ", system_group, " has no leader"));
+    return absl::UnavailableError(
+        absl::StrCat(system_group,
+                     " has no leader. If most of its hosts have lost their data, run `ctl "
+                     "forget-host` for these, and then `ctl remove-group ",
+                     system_group, "`"));
   }
 
   caf::actor_system& system_;
@@ -176,6 +184,10 @@ absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_o
   } else if (options.id != member_options().id) {
     return absl::InvalidArgumentError("id: a host that joins gets its id from the others");
   }
+  // Otherwise each failed start would leave an id in the list of hosts.
+  TROUPE_TRY(storage::make_posix_env()->create_dirs(options.data_dir));
+  if (::access(options.data_dir.c_str(), W_OK) != 0)
+    return absl::ErrnoToStatus(errno, "data-dir: " + options.data_dir);
   TROUPE_TRY(room.open_raft_port(system, place.listen, how, options.network));
   TROUPE_TRY_LET(auto admitted,
                  newcomer(system, options, place.address, how, joined.id).await_cluster(room));

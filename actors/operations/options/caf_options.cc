@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/operations/options/option_table.h"
@@ -33,6 +34,22 @@ std::vector<std::pair<std::string, option>> options_of_programs(options::option_
 
 absl::Status wrong_option(const std::string& name, absl::string_view why) {
   return absl::InvalidArgumentError(absl::StrCat(with_dashes(name), why));
+}
+
+// Another group may be the program's own, with such names as `address`.
+absl::Status check_other_groups(const caf::actor_system_config& config,
+                                const std::vector<std::pair<std::string, option>>& known) {
+  for (const auto& path : compat::undeclared_settings(config)) {
+    const auto name = path.substr(path.rfind('.') + 1);
+    if (path == "troupe." + name ||
+        std::ranges::none_of(known, [&](const auto& o) { return o.first == name; }))
+      continue;
+    const auto why = absl::CHexEscape(path) + ": Troupe reads its options only in the group troupe";
+    if (absl::AsciiStrToLower(path).ends_with("troupe." + name))
+      return absl::InvalidArgumentError(why);
+    TROUPE_EVENT(warn) << why;
+  }
+  return absl::OkStatus();
 }
 
 // `source` is the option or the variable that has the text.
@@ -67,6 +84,7 @@ void add_options(caf::config_option_set& custom_options) {
 absl::StatusOr<member_options> options_of(const caf::actor_system_config& config) {
   options::option_values values;
   const auto known = options_of_programs(values);
+  TROUPE_TRY(check_other_groups(config, known));
   std::set<std::string> given;
   for (const auto& [name, text] : compat::settings_as_text(config, "troupe")) {
     const auto found = std::ranges::find(known, name, &decltype(known)::value_type::first);

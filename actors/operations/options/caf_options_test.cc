@@ -74,8 +74,14 @@ TEST(caf_options_test, a_value_in_quotes_counts_and_a_wrong_one_is_refused) {
   EXPECT_EQ(o.management.replace_after, 2h);
   EXPECT_FALSE(o.node.auto_upgrade);
   for (const auto* line :
-       {"id=-1\n", "id=1.5\n", "replace-after=5\n", "manual-upgrade=7\n", "id=[1]\n"})
+       {"id=-1\n", "id=1.5\n", "replace-after=5\n", "manual-upgrade=7\n", "id=[1,2]\n"})
     EXPECT_NE(error_for({}, line), "") << line;
+}
+
+TEST(caf_options_test, a_list_counts_and_a_misspelled_group_is_refused) {
+  EXPECT_EQ(parsed({}, "join=[\"a:1\", \"b:1\"]\n").value().join, "a:1,b:1");
+  EXPECT_EQ(error_for({}, compat::setting("").empty() ? "[Troupe]\nid=2\n" : "}\nTroupe {\nid=2\n"),
+            "Troupe.id: Troupe reads its options only in the group troupe");
 }
 
 // NOLINTBEGIN(concurrency-mt-unsafe): the test has one thread

@@ -244,6 +244,10 @@ TEST_F(entities_test, a_shard_that_is_down_stops_only_the_writes_that_need_it) {
   EXPECT_TRUE(becomes_true([&] { return ask(up, get{}) == "5001"; }));
   EXPECT_LT(host(1).find(group_of_shard(1))->metrics().committed.value, 100U) << "in batches";
   ASSERT_EQ((create_entity_shards<counter, payer>(host(1))), absl::OkStatus());
+  EXPECT_FALSE(host(1).find(group_of_shard(3)).ok()) << "a start makes no empty shard";
+  ASSERT_EQ(host(1).create(group_of_shard(3), entity_kind<counter, payer>().name,
+                           {{node_id(1), "1"}}, timeout),
+            absl::OkStatus());
   EXPECT_TRUE(becomes_true([&] { return ask(down, get{}) == std::to_string(share); }));
 }
 
@@ -291,8 +295,9 @@ TEST_F(entities_test, at_the_memory_limit_all_shards_refuse_only_growth_and_repo
 
 TEST_F(entities_test, a_handle_with_stale_reads_needs_no_quorum_and_keeps_its_host_running) {
   start_cluster(2);
-  counters_ = with_read_mode(counters_, read_mode::stale).value();
+  // A write before the first election moves its handle on to the other host.
   ASSERT_EQ(ask("a", add{1}), "1");
+  counters_ = with_read_mode(counters_, read_mode::stale).value();
   ASSERT_TRUE(becomes_true([&] { return ask("a", get{}) == "1"; }));
   host(2).stop();
   ASSERT_TRUE(host(2).shutdown(timeout));

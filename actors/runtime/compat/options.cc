@@ -26,7 +26,27 @@ std::string text_of_setting(const caf::config_value& value) {
     std::array<char, 32> digits{};
     return {digits.data(), std::to_chars(digits.begin(), digits.end(), *number).ptr};
   }
-  return to_string(value);
+  const auto* list = get_if<caf::config_value::list>(&data);
+  if (list == nullptr) return to_string(value);
+  std::string items;
+  for (const auto& item : *list) items += (items.empty() ? "" : ",") + text_of_setting(item);
+  return items;
+}
+
+// CAF 0.17 has no accessor.
+struct config_with_options : caf::actor_system_config {
+  using actor_system_config::custom_options_;
+};
+
+void add_undeclared(const caf::settings& group, const std::string& prefix,
+                    const caf::config_option_set& declared, std::vector<std::string>& to) {
+  for (const auto& [name, value] : group) {
+    if (const auto* inner = caf::get_if<caf::settings>(&value))
+      add_undeclared(*inner, prefix + name + ".", declared, to);
+    else if (declared.qualified_name_lookup((prefix.empty() ? "global." : prefix) + name) ==
+             nullptr)
+      to.push_back(prefix + name);
+  }
 }
 
 }  // namespace
@@ -67,6 +87,12 @@ using option_adder = void(caf::config_option_set&, const std::string&, const std
 template option_adder add_typed_option<bool>;
 template option_adder add_typed_option<uint64_t>;
 template option_adder add_typed_option<caf::timespan>;
+
+std::vector<std::string> undeclared_settings(const caf::actor_system_config& config) {
+  std::vector<std::string> found;
+  add_undeclared(config.content, "", config.*&config_with_options::custom_options_, found);
+  return found;
+}
 
 std::string variable_of_option(std::string name) {
   for (auto& c : name) c = c == '-' ? '_' : static_cast<char>(std::toupper(c));

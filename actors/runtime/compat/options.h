@@ -3,6 +3,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "caf/fwd.hpp"
 
@@ -23,6 +24,9 @@ std::string variable_of_option(std::string name);
 std::string text_of_variable(const std::string& option);
 // From the group "troupe", or else from that variable; empty if neither has it.
 std::string text_of_option(const caf::actor_system_config& config, const std::string& name);
+
+// The full names, such as "group.name", of the settings for which the config has no option.
+std::vector<std::string> undeclared_settings(const caf::actor_system_config& config);
 
 // All that is set in this group, by name.
 std::map<std::string, std::string> settings_as_text(const caf::actor_system_config& config,

@@ -40,7 +40,7 @@ absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
 // Proposes a request whose result is a count. `listing` is the command that shows its effect.
 command_result write_to_actor(session& s, const own_entry& request, const char* listing,
                               const char* if_unknown,
-                              const std::function<command_result(uint64_t)>& report) {
+                              const std::function<command_result(uint64_t)>& on_count) {
   TROUPE_TRY(check_has_calls(s));
   const auto answer = ask_actor(s, propose{{}, only(request)});
   if (!answer || answer->code == raft_errc::outcome_unknown)
@@ -50,7 +50,7 @@ command_result write_to_actor(session& s, const own_entry& request, const char* 
   if (answer->results.empty())
     return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
   const auto result = *answer->results.begin();
-  if (const auto count = value_in_result<uint64_t>(result)) return report(*count);
+  if (const auto count = value_in_result<uint64_t>(result)) return on_count(*count);
   return say(refused, result.empty() ? if_unknown : to_text(error_in(result)));
 }
 

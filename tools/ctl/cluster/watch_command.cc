@@ -24,7 +24,7 @@ struct watched {
   std::future<std::optional<status>> answer;  // its end waits for whoever uses the above
 };
 
-std::optional<status> ask(const session& s, watched& w) {
+std::optional<status> ask_watched(const session& s, watched& w) {
   if (!w.node)
     if (auto made = s.node.connect_to(w.address, s.chosen.patience); made.ok())
       w.node.emplace(std::move(*made));
@@ -47,7 +47,7 @@ class watcher {
       if (node.answer.valid()) continue;
       if (node.address != member.address) node.node.reset();
       node.address = member.address;
-      node.answer = std::async(std::launch::async, [&] { return ask(session_, node); });
+      node.answer = std::async(std::launch::async, [&] { return ask_watched(session_, node); });
     }
     cluster_look seen{members_, {}};
     for (auto& [id, node] : nodes_)

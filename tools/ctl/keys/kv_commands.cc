@@ -75,7 +75,7 @@ std::optional<outcome> ask_with_retries(session& s, retry_kind kind, auto reques
   }
 }
 
-action write(kv::op what, words args) {
+action write_action(kv::op what, words args) {
   return [command = encoded(what, args)](session& s) {
     const auto o = ask_with_retries(s, retry_kind::plain_write,
                                     propose{.commands = command, .trace = s.chosen.trace});
@@ -97,14 +97,14 @@ absl::StatusOr<action> parse_get(words args) {
   };
 }
 
-absl::StatusOr<action> parse_put(words args) { return write(kv::op::set, args); }
-absl::StatusOr<action> parse_del(words args) { return write(kv::op::del, args); }
+absl::StatusOr<action> parse_put(words args) { return write_action(kv::op::set, args); }
+absl::StatusOr<action> parse_del(words args) { return write_action(kv::op::del, args); }
 
 // As in the Redis gateway, NIL stands for a key that is absent.
 absl::StatusOr<action> parse_cas(words args) {
-  if (args[1] != "NIL") return write(kv::op::cas, args);
+  if (args[1] != "NIL") return write_action(kv::op::cas, args);
   const std::string key_and_new[] = {args[0], args[2]};
-  return write(kv::op::cas_absent, key_and_new);
+  return write_action(kv::op::cas_absent, key_and_new);
 }
 
 // The leader's machine counts for a second. With `--read=stale` it is that of the connected node.

@@ -2,9 +2,11 @@
 
 #include <filesystem>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/join/new_cluster.h"
+#include "storage/groups/host_directory.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
 #include "storage/try.h"
@@ -32,6 +34,24 @@ absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::
                                                  const choices& chosen) {
   return troupe::plan_restore(who.id, who.address, backup, file, chosen.after_index,
                               storage::draw_incarnation());
+}
+
+// Either mistake would give a healthy group without its data.
+absl::Status check_fits_host(storage::env& files, const std::filesystem::path& backup,
+                             const std::filesystem::path& dir, node_id id) {
+  TROUPE_TRY_LET(const auto host, storage::read_host_id(files, dir.parent_path().parent_path()));
+  if (host != id)
+    return absl::FailedPreconditionError(
+        absl::StrCat("that is a directory of host ", host.value, ", not of host ", id.value));
+  const auto is_shard = [](const std::string& name) {
+    size_t number = 0;
+    return absl::SimpleAtoi(name.substr(name.rfind('-') + 1), &number) &&
+           name == absl::StrCat("entities-", number);
+  };
+  if (!is_shard(dir.filename()) || !is_shard(backup.stem()) || backup.stem() == dir.filename())
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      "by its name, that is the backup of another shard than ", dir.filename().string()));
 }
 
 std::string next_step(const founder& who, const std::filesystem::path& dir) {
@@ -68,6 +88,7 @@ command_result restore(words args, const choices& chosen) {
       args[0] != standard_stream && std::filesystem::is_directory(args[0], none))
     return restore_host(args[0], dir, who, chosen);
   TROUPE_TRY_LET(const auto files, env_for_writing(dir, chosen.owner));
+  if (is_group_dir(dir)) TROUPE_TRY(check_fits_host(*files, args[0], dir, who.id));
   TROUPE_TRY_LET(const auto backup, open_backup(args[0]));
   const auto& end = backup->meta().last.last;
   TROUPE_TRY_LET(auto how, plan_restore(who, args[0], backup->meta(), chosen));

@@ -157,6 +157,12 @@ host_survey group_admin::look_for(const std::string& name) {
   return found;
 }
 
+absl::StatusOr<host_survey> group_admin::look_for_all() {
+  auto all = look_for("");
+  if (all.replies.empty()) return absl::UnavailableError("no host answers; " + last_failure_);
+  return all;
+}
+
 absl::Status group_admin::forget(node_id host) {
   forgotten_.insert(host);
   known_.erase(host);
@@ -366,23 +372,18 @@ absl::Status group_admin::start_replica(node_id host, const replica_info& leader
   return order(host, join);
 }
 
-// Returns its commit index when a leader other than `from` has committed the goal. The attempts are
-// short, since another operator may delete the new replica while it should catch up.
-absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id from, node_id to) {
+// Returns what the leader lists when the members are changed.
+absl::StatusOr<replica_info> group_admin::change(const std::string& name, node_id from,
+                                                 node_id to) {
   do {
     TROUPE_TRY_LET(const auto found, find_leader(name));
     const auto& [host, leader] = found;
-    const auto members = members_in(leader);
     TROUPE_TRY(check_target_is_free(leader, from, to));
     if (to) TROUPE_TRY(start_replica(to, leader));
-    auto next = next_change(leader, from, to, to ? known_[to] : "");
-    const bool settled = !members.joint() && leader.members_committed();
-    if (settled && next.changes.empty() && host != from) return log_index(leader.committed());
-    if (!settled || next.changes.empty()) continue;
-    admin_request request{
-        {}, std::move(next), std::min<duration>(patience(), std::chrono::milliseconds(500))};
-    request.group = id_of_group(name);
-    const auto reply = call_(host, known_.at(host), std::move(request));
+    auto next = next_members_step(leader, from, to, to ? known_[to] : "");
+    if (next.is_done) return leader;
+    if (!next.order) continue;
+    const auto reply = call_(host, known_.at(host), *std::move(next.order));
     if (reply.code != raft_errc::none) last_failure_ = failure_at(host, reply);
     if (!may_retry(reply.code)) return absl::FailedPreconditionError(last_failure_);
     has_changed_ = true;
@@ -410,14 +411,12 @@ absl::StatusOr<replica_info> group_admin::prepare_move(const std::string& name, 
 
 absl::Status group_admin::move(const std::string& name, node_id from, node_id to,
                                std::string address) {
-  TROUPE_TRY_LET(const auto leader, prepare_move(name, from, to, address));
-  TROUPE_TRY_LET(const auto changed, change(name, from, to));
+  TROUPE_TRY(prepare_move(name, from, to, address).status());
+  TROUPE_TRY_LET(const auto leader, change(name, from, to));
   if (!from || is_gone(from)) return absl::OkStatus();
-  auto ended = leader.group();
-  ended.set_moved_at(changed.value);
   // That host may be gone for good.
   deadline_ = std::min(deadline_, threads_->now() + std::chrono::seconds(10));
-  auto deleted = order(from, order_to_stop(std::move(ended), proto::Group::MOVED));
+  auto deleted = order(from, order_to_delete_source(leader));
   if (deleted.ok()) return deleted;
   return absl::Status(deleted.code(),
                       absl::StrCat("the members are changed, but the old replica is not "

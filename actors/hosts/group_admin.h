@@ -34,7 +34,6 @@ class group_admin {
   absl::Status create(const std::string& name, const std::string& kind, const host_addresses& on);
   // From now on, create() returns kDataLoss for a group that was removed.
   void keep_losses() { keeps_losses_ = true; }
-  const std::string& last_failure() const { return last_failure_; }
   absl::Status remove(const std::string& name, uint64_t max_generation = UINT64_MAX);
   // `from` may be 0, to add a voter; or `to`, to remove a replica. Without an address, `to` must
   // be a known host.
@@ -46,6 +45,8 @@ class group_admin {
 
   // Asks each known host once, and those that the members name. An empty name lists all groups.
   host_survey look_for(const std::string& name);
+  // All groups. kUnavailable if no host answers.
+  absl::StatusOr<host_survey> look_for_all();
   const host_addresses& known() const { return known_; }
   // Whether a step may have changed something, also of an operation that then failed.
   bool has_changed() const { return has_changed_; }
@@ -80,7 +81,7 @@ class group_admin {
   absl::StatusOr<std::pair<node_id, replica_info>> find_leader(const std::string& name);
   absl::Status find_host(node_id host, const std::string& name);
   absl::Status start_replica(node_id host, const replica_info& leader);
-  absl::StatusOr<log_index> change(const std::string& name, node_id from, node_id to);
+  absl::StatusOr<replica_info> change(const std::string& name, node_id from, node_id to);
 
   const caller call_;
   const std::shared_ptr<detail::admin_threads> threads_;

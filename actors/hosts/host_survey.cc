@@ -59,6 +59,22 @@ admin_request catalog_news(node_id host) {
   return to_admin_request(request, std::chrono::seconds(1));
 }
 
+const proto::ClusterMap::Group* find_group(const proto::ClusterMap& cluster_map,
+                                           const std::string& name) {
+  const auto found =
+      std::ranges::lower_bound(cluster_map.groups(), name, {}, &proto::ClusterMap::Group::name);
+  return found != cluster_map.groups().end() && found->name() == name ? &*found : nullptr;
+}
+
+size_t wanted_voters(const proto::ClusterMap& cluster_map, const proto::HostReply& host,
+                     const proto::Group& group) {
+  const auto kind = std::ranges::find(host.kinds(), group.kind(), &proto::HostReply::Kind::name);
+  const auto* entry = find_group(cluster_map, group.name());
+  const bool is_recorded = entry != nullptr && entry->generation() == group.generation();
+  return std::max<size_t>(kind != host.kinds().end() ? kind->replicas() : 0,
+                          is_recorded ? entry->voters() : 0);
+}
+
 bool is_drained(const proto::ClusterMap& cluster_map, node_id id) {
   return std::ranges::count(cluster_map.drained(), id.value) != 0;
 }

@@ -32,6 +32,12 @@ admin_request catalog_news(node_id host);
 inline constexpr char only_hosts[] = ".";
 
 bool is_drained(const proto::ClusterMap& cluster_map, node_id id);
+// Null if the cluster map lacks it.
+const proto::ClusterMap::Group* find_group(const proto::ClusterMap& cluster_map,
+                                           const std::string& name);
+// `host` lists the kinds of its program.
+size_t wanted_voters(const proto::ClusterMap& cluster_map, const proto::HostReply& host,
+                     const proto::Group& group);
 bool has_kind(const proto::HostReply& reply, const std::string& kind);
 bool is_permanent(const proto::HostReply& reply, const std::string& kind);
 host_addresses hosts_in(const proto::HostReply& reply);

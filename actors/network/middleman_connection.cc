@@ -182,7 +182,7 @@ class middleman_connection final : public compat::event_actor {
 }  // namespace
 
 void prepare_openssl_module(caf::actor_system& system) {
-  system.middleman().run_later(clear_tls_errors_with_each_session);
+  system.middleman().run_later(isolate_errors_of_tls_sessions);
   watch_openssl_files(system);
 }
 

@@ -86,35 +86,35 @@ class cluster_map_machine final : public machine {
  public:
   void apply(log_index /*first*/, frames_view commands, frames& results) override {
     for (const auto bytes : commands) {
+      const auto version = cluster_map_.version();
       if (proto::ClusterMapCommand command;
           command.ParseFromString(std::string(bytes)) &&
           (takes_wishes_ || !(command.has_records() || command.has_wish())))
         planning::apply(command, cluster_map_);
-      query({}, results);
+      if (cluster_map_.version() != version) bytes_ = cluster_map_.SerializeAsString();
+      results.add(bytes_);
     }
   }
   void set_membership(const log_id& /*at*/, const core::membership& members) override {
     takes_wishes_ = members.version() >= version_with_wishes;
   }
-  void query(std::string_view /*question*/, frames& results) override {
-    results.add(cluster_map_.SerializeAsString());
-  }
+  void query(std::string_view /*question*/, frames& results) override { results.add(bytes_); }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
-    return std::make_unique<bytes_source>(cluster_map_.SerializeAsString());
+    return std::make_unique<bytes_source>(bytes_);
   }
   absl::Status restore(snapshot_source& from) override {
     TROUPE_TRY_LET(const auto bytes, read_to_end(from));
     proto::ClusterMap loaded;
     if (!loaded.ParseFromString(bytes)) return absl::DataLossError("it is no list of hosts");
     cluster_map_ = std::move(loaded);
+    bytes_ = cluster_map_.SerializeAsString();
     return absl::OkStatus();
   }
-  std::unique_ptr<digest_source> begin_digest() override {
-    return digest_of(cluster_map_.SerializeAsString());
-  }
+  std::unique_ptr<digest_source> begin_digest() override { return digest_of(bytes_); }
 
  private:
   proto::ClusterMap cluster_map_;
+  std::string bytes_;  // of cluster_map_
   bool takes_wishes_ = false;
 };
 
@@ -137,11 +137,6 @@ void apply(const proto::ClusterMapCommand& command, proto::ClusterMap& to) {
 const host_entry* find_host(const proto::ClusterMap& cluster_map, node_id id) {
   const auto found = std::ranges::find(cluster_map.hosts(), id.value, &host_entry::id);
   return found != cluster_map.hosts().end() ? &*found : nullptr;
-}
-
-const group_entry* find_group(const proto::ClusterMap& cluster_map, const std::string& name) {
-  const auto found = std::ranges::lower_bound(cluster_map.groups(), name, {}, &group_entry::name);
-  return found != cluster_map.groups().end() && found->name() == name ? &*found : nullptr;
 }
 
 group_kind cluster_map_kind() {

@@ -16,8 +16,6 @@ inline constexpr int max_hosts = 4096, max_groups = 100'000;
 void apply(const proto::ClusterMapCommand& command, proto::ClusterMap& to);
 // Null if the cluster map lacks it.
 const proto::ClusterMap::Host* find_host(const proto::ClusterMap& cluster_map, node_id id);
-const proto::ClusterMap::Group* find_group(const proto::ClusterMap& cluster_map,
-                                           const std::string& name);
 
 group_kind cluster_map_kind();
 

@@ -17,16 +17,12 @@ std::pair<node_id, const replica_info*> best_of(const std::map<node_id, const re
   });
 }
 
-size_t wanted_voters(const proto::HostReply& host, const std::string& kind) {
-  const auto found = std::ranges::find(host.kinds(), kind, &proto::HostReply::Kind::name);
-  return found != host.kinds().end() ? found->replicas() : 0;
-}
-
 group_state group_as_seen_by(const replica_info& best, const proto::HostReply& host,
                              const proto::ClusterMap& cluster_map) {
   const auto members = members_in(best);
   const auto& record = best.group();
-  group_state g{record.name(), record.kind(), wanted_voters(host, record.kind()), members.voters()};
+  group_state g{record.name(), record.kind(), wanted_voters(cluster_map, host, record),
+                members.voters()};
   for (const auto& [id, member] : members.nodes())
     if (!members.is_voter(id)) g.learners.insert(id);
   g.has_leader = best.leader() == host.id() && best.failure().empty();
@@ -35,7 +31,6 @@ group_state group_as_seen_by(const replica_info& best, const proto::HostReply& h
   if (g.has_leader) g.leader = node_id(host.id());
   const auto* entry = find_group(cluster_map, g.name);
   if (entry == nullptr || entry->generation() != g.generation) return g;
-  g.wanted_voters = std::max<size_t>(g.wanted_voters, entry->voters());
   for (const auto id : entry->wished()) g.wished.emplace(id);
   g.is_pinned = entry->is_pinned();
   return g;

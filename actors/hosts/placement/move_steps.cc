@@ -10,8 +10,7 @@
 namespace troupe::planning {
 namespace {
 
-// The attempts to change the members are short, so that a move can be cancelled.
-constexpr std::chrono::milliseconds change_timeout(500), order_timeout(10'000);
+constexpr std::chrono::seconds order_timeout(10);
 
 }  // namespace
 
@@ -27,14 +26,10 @@ move_steps::step move_steps::next(const host_survey& found, instant now) {
     TROUPE_TRY_LET(const auto join, order_to_join(*leader, move_.to, target));
     return order{move_.to, to_admin_request(join, order_timeout)};
   }
-  if (members_in(*leader).joint() || !leader->members_committed()) return wait{};
-  auto change = next_change(*leader, move_.from, move_.to,
-                            move_.to ? own_address_in(found.replies.at(move_.to)) : "");
-  if (change.changes.empty()) return delete_source(found, *leader);
-  return order{found.leader(),
-               {.command = std::move(change),
-                .patience = change_timeout,
-                .group = id_of_group(move_.group)}};
+  auto next = next_members_step(*leader, move_.from, move_.to,
+                                move_.to ? own_address_in(found.replies.at(move_.to)) : "");
+  if (next.order) return order{found.leader(), *std::move(next.order)};
+  return next.is_done ? delete_source(found, *leader) : wait{};
 }
 
 absl::Status move_steps::on_reply(node_id host, const admin_reply& reply) {
@@ -77,14 +72,10 @@ absl::Status move_steps::check_plan(const host_survey& found, const replica_info
 // replica of another group.
 move_steps::step move_steps::delete_source(const host_survey& found,
                                            const replica_info& leader) const {
-  if (found.leader() == move_.from) return wait{};
   const auto* source = found.at(move_.from);
   if (source == nullptr || source->group().erased() || is_unrelated(*source, leader))
     return absl::OkStatus();
-  auto ended = leader.group();
-  ended.set_moved_at(leader.committed());
-  return order{move_.from, to_admin_request(order_to_stop(std::move(ended), proto::Group::MOVED),
-                                            order_timeout)};
+  return order{move_.from, to_admin_request(order_to_delete_source(leader), order_timeout)};
 }
 
 }  // namespace troupe::planning

@@ -17,15 +17,11 @@
 #include "actors/hosts/start/join_scanner.h"
 #include "storage/env/posix_env.h"
 #include "storage/groups/host_directory.h"
+#include "storage/on_disk.h"
 #include "storage/try.h"
 
 namespace troupe {
 namespace {
-
-uint64_t random_token() {
-  std::random_device rng;
-  return uint64_t{rng()} << 32 | rng() | 1;
-}
 
 // A host that has no cluster.
 class newcomer {
@@ -45,7 +41,7 @@ class newcomer {
         id_(id) {
     entry_.set_address(address);
     entry_.set_zone(options.management.zone);
-    entry_.set_join_token(random_token());
+    entry_.set_join_token(storage::draw_incarnation());
   }
 
   absl::StatusOr<admission> await_cluster(waiting_room& room) {
@@ -68,7 +64,7 @@ class newcomer {
     if (const auto why = founding_.on_meeting(std::move(met)); !why.empty())
       return absl::UnavailableError(why);
     TROUPE_EVENT(info) << "this host founds a new cluster";
-    return admission{id_ ? id_ : node_id(1), cluster_map_with_id(random_token())};
+    return admission{id_ ? id_ : node_id(1), cluster_map_with_id(storage::draw_incarnation())};
   }
 
   absl::StatusOr<admission> try_to_join(const join_scanner::round& found) {
@@ -118,8 +114,9 @@ class newcomer {
              cluster_map.ParseFromString(std::string(*got.results.begin())) &&
              cluster_map.id() == cluster_map_id;
     };
-    std::ranges::shuffle(servers,
-                         std::mt19937_64(random_token()));  // one that hangs uses up a round
+    std::ranges::shuffle(
+        servers,
+        std::mt19937_64(storage::draw_incarnation()));  // one that hangs uses up a round
     constexpr std::chrono::seconds timeout(5);
     if (!servers.empty() &&
         ask_any_server<outcome>(

@@ -59,7 +59,6 @@ absl::Status waiting_room::open_probes(const status_pages::server_options& where
     return http_response{200, "# TYPE troupe_ready gauge\ntroupe_ready 0\n"};
   };
   for (const auto& [path, page] : o.pages) o.probes.insert(path);
-  o.any_name = {"/healthz", "/readyz", "/metrics", "/may-stop"};
   absl::StatusOr<std::unique_ptr<http::server>> started;
   TROUPE_TRY(service::start_threads([&] { started = http::server::start(std::move(o)); }));
   if (!started.ok())

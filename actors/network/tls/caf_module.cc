@@ -30,7 +30,7 @@ bool begins_tls_record(std::string_view bytes) {
   return bytes.starts_with(char{SSL3_RT_HANDSHAKE}) || bytes.starts_with(char{SSL3_RT_ALERT});
 }
 
-void clear_tls_errors_with_each_session() {
+void isolate_errors_of_tls_sessions() {
   static std::once_flag once;
   std::call_once(once, [] {
     SSL_get_ex_new_index(0, nullptr, nullptr, nullptr,

@@ -29,8 +29,9 @@ struct server_options {
   std::set<std::string> names;  // of this host, beside `localhost` and the one in `at`
   // By path. The functions are called from any thread, several at a time. They must not throw.
   std::map<std::string, page> pages;
-  std::set<std::string> any_name;  // paths that are served whatever name the request uses
-  std::set<std::string> probes;    // paths whose functions return at once; they wait in no queue
+  // Paths that are served whatever name the request uses, since monitors ask for them.
+  std::set<std::string> any_name = {"/healthz", "/readyz", "/metrics", "/may-stop"};
+  std::set<std::string> probes;  // paths whose functions return at once; they wait in no queue
   duration timeout = std::chrono::seconds(5);  // for a request and its answer together
 };
 

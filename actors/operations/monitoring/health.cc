@@ -28,7 +28,7 @@ std::string hindrance(const metrics& m, const stalls& stalled, instant now,
                       const core::timing& timing) {
   if (auto why = illness(m, stalled); !why.empty()) return why;
   if (auto why = write_obstacle(m, now, timing); !why.empty()) return why;
-  if (m.restoring || !m.recovered()) return "the state is still loading";
+  if (m.restoring || !m.recovered()) return state_is_loading;
   return stall_beyond(unready_after, stalled);
 }
 

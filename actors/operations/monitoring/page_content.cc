@@ -121,7 +121,6 @@ absl::StatusOr<endpoint> status_pages::serve(server_options where) const {
                                    .ports = where.ports,
                                    .names = std::move(where.names),
                                    .pages = content_->pages,
-                                   .any_name = {"/healthz", "/readyz", "/metrics", "/may-stop"},
                                    .probes = content_->probes});
   }));
   TROUPE_TRY_LET(std::shared_ptr<http::server> server, std::move(started));

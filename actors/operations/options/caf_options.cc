@@ -91,8 +91,6 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
     if (found == known.end())
       return absl::InvalidArgumentError(absl::CHexEscape(name) +
                                         ": is no option of the group troupe");
-    // CAF 1.x copies the variables into the config. They are read below.
-    if (!text.empty() && text == compat::text_of_variable(name)) continue;
     const auto& o = found->second;
     if (!given.insert(o.name).second)
       return wrong_option(o.name, ": does not go with its other name, " + o.caf_alias);

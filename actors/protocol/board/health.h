@@ -14,4 +14,6 @@ inline constexpr char no_space_for_writes[] = "writes are refused for lack of fr
 // Why a write that is sent to this node now would fail; empty if it would be taken.
 std::string write_obstacle(const metrics& m, instant now, const core::timing& timing);
 
+inline constexpr char state_is_loading[] = "the state is still loading";
+
 }  // namespace troupe

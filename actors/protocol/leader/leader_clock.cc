@@ -6,7 +6,6 @@ namespace troupe {
 
 leader_clock::leader_clock(leader_part part, const core::version_offers& offers, events on)
     : leader_part(std::move(part)),
-
       on_(std::move(on)),
       time_(protocol_, offers,
             {options_.clock, options_.time_offset, static_cast<bool>(options_.log.purged()),

@@ -115,6 +115,10 @@ std::map<std::string, std::string> settings_as_text(const caf::actor_system_conf
   std::map<std::string, std::string> all;
   if (const auto given = caf::get_if<caf::settings>(&config.content, group))
     for (const auto& [name, value] : *given) all[name] = text_of_setting(value);
+  // CAF 1.x copies the variables into the config.
+  std::erase_if(all, [](const auto& s) {
+    return !s.second.empty() && s.second == text_of_variable(s.first);
+  });
   return all;
 }
 

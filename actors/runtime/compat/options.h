@@ -28,7 +28,7 @@ std::string text_of_option(const caf::actor_system_config& config, const std::st
 // The full names, such as "group.name", of the settings for which the config has no option.
 std::vector<std::string> undeclared_settings(const caf::actor_system_config& config);
 
-// All that is set in this group, by name.
+// All that is set in this group, by name, except what a variable has set.
 std::map<std::string, std::string> settings_as_text(const caf::actor_system_config& config,
                                                     const std::string& group);
 

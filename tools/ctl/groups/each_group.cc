@@ -7,9 +7,11 @@
 #include "absl/strings/str_split.h"
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/routing.h"
+#include "actors/protocol/board/health.h"
 #include "actors/replicated/entities/keys.h"
 #include "tools/ctl/cluster/status_commands.h"
 #include "tools/ctl/common/admin.h"
+#include "tools/ctl/groups/group_commands.h"
 #include "tools/ctl/groups/host_backup.h"
 #include "tools/ctl/groups/host_commands.h"
 #include "tools/ctl/groups/managed_commands.h"
@@ -81,13 +83,20 @@ command_result run_in_groups(session& s, const group_choice& choice, const actio
   return failed.empty() ? done : degraded;
 }
 
-// As for one group, elections get the timeout.
+// As for one group, elections get the timeout. So does a new leader that still replays its log.
 exit_code show_hosts_health(session& s) {
-  const auto has_leader = [](const auto& group) { return bool(group.second.leader()); };
+  const auto has_leader = [](const auto& named) {
+    const auto& group = named.second;
+    return group.leader() && !group.at(group.leader())->obstacle().ends_with(state_is_loading);
+  };
   const auto found = ask_until(
       s, [&] { return survey_hosts(s); },
       [&](const auto& now) { return !now.ok() || std::ranges::all_of(now->groups, has_leader); });
-  return found.ok() ? report_health(s, assess(*found)) : say_why(found.status());
+  if (!found.ok()) return say_why(found.status());
+  const auto own = list_at(s.node, system_group, s.chosen.patience);
+  if (!own.ok()) return say_why(own.status());
+  return report_health(
+      s, assess(*found, own->has_announcement() ? &own->announcement().cluster_map() : nullptr));
 }
 
 }  // namespace

@@ -288,9 +288,7 @@ absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& furthe
   for (const auto& [id, address] : further) known[id] = address;
 
   group_admin admin(caller_by(s.node), std::move(known), s.chosen.patience);
-  auto all = admin.look_for("");
-  if (all.replies.empty())
-    return absl::UnavailableError("no host answers; " + admin.last_failure());
+  TROUPE_TRY_LET(auto all, admin.look_for_all());
   const auto names = names_in_catalog(s, all);
   return by_group(admin.known(), std::move(all), names);
 }

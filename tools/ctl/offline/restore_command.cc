@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/join/new_cluster.h"
+#include "actors/replicated/entities/keys.h"
 #include "storage/groups/host_directory.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
@@ -44,9 +45,9 @@ absl::Status check_fits_host(storage::env& files, const std::filesystem::path& b
     return absl::FailedPreconditionError(
         absl::StrCat("that is a directory of host ", host.value, ", not of host ", id.value));
   const auto is_shard = [](const std::string& name) {
-    size_t number = 0;
-    return absl::SimpleAtoi(name.substr(name.rfind('-') + 1), &number) &&
-           name == absl::StrCat("entities-", number);
+    for (size_t shard = 0; shard < entity_detail::max_shards; ++shard)
+      if (name == entity_detail::group_of_shard(shard)) return true;
+    return false;
   };
   if (!is_shard(dir.filename()) || !is_shard(backup.stem()) || backup.stem() == dir.filename())
     return absl::OkStatus();

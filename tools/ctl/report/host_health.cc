@@ -50,9 +50,26 @@ std::string problem_of_group(const host_survey& group) {
   return members.joint() ? "has an unfinished membership change" : "";
 }
 
+// The planner removes a voter that has lost its data before it adds another one. A group that has a
+// replica on each host that could have one is whole.
+std::string lack_of_voters(const all_groups& s, const host_survey& group,
+                           const proto::ClusterMap& cluster_map) {
+  const auto& leader = *group.at(group.leader());
+  const auto voters = members_in(leader).voters();
+  const auto wanted =
+      wanted_voters(cluster_map, s.hosts.replies.at(group.leader()), leader.group());
+  const auto could_vote = [&](const auto& host) {
+    return !voters.contains(host.first) && !is_drained(cluster_map, host.first) &&
+           std::ranges::count(host.second.kinds(), leader.group().kind(),
+                              &proto::HostReply::Kind::name) != 0;
+  };
+  if (voters.size() >= wanted || std::ranges::none_of(s.hosts.replies, could_vote)) return "";
+  return absl::StrCat("is degraded: it has ", voters.size(), " of ", wanted, " voters");
+}
+
 }  // namespace
 
-health assess(const all_groups& s) {
+health assess(const all_groups& s, const proto::ClusterMap* cluster_map) {
   health h;
   auto& of_groups = h.groups.emplace();
   for (const auto& [id, address] : s.known) {
@@ -70,6 +87,7 @@ health assess(const all_groups& s) {
     const auto outage = outage_of_group(s, group);
     serving += outage.empty() ? 1 : 0;
     auto problem = outage.empty() ? problem_of_group(group) : "is unavailable: " + outage;
+    if (problem.empty() && cluster_map != nullptr) problem = lack_of_voters(s, group, *cluster_map);
     if (!problem.empty()) of_groups[name] = std::move(problem);
   }
   if (!h.problems.empty() || !of_groups.empty()) h.is = health::level::degraded;

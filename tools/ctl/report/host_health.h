@@ -6,6 +6,7 @@
 
 namespace troupe::tools {
 
-health assess(const all_groups& s);
+// `cluster_map` is null unless the hosts manage themselves.
+health assess(const all_groups& s, const proto::ClusterMap* cluster_map);
 
 }  // namespace troupe::tools

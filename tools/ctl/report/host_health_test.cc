@@ -25,11 +25,12 @@ class host_health_test : public testing::Test {
   proto::HostReply& host(uint64_t id) { return all_.replies[node_id(id)]; }
   replica_info& replica(uint64_t id) { return *host(id).mutable_replicas(0); }
   std::string verdict(const std::vector<std::string>& names = {}) const {
-    return health_text(assess(by_group(known_, all_, names)));
+    return health_text(assess(by_group(known_, all_, names), &cluster_map_));
   }
 
   host_addresses known_{{node_id(1), "a:1"}, {node_id(2), "b:1"}, {node_id(3), "c:1"}};
   host_survey all_;
+  proto::ClusterMap cluster_map_;
 };
 
 TEST_F(host_health_test, a_dead_host_is_named_once_and_degrades_the_cluster) {
@@ -50,6 +51,22 @@ TEST_F(host_health_test, a_forgotten_host_is_a_problem_while_it_is_a_member) {
   all_.replies.erase(node_id(3));
   known_.erase(node_id(3));
   EXPECT_TRUE(verdict().ends_with("host 3 is forgotten, but still a member of groups\n"));
+}
+
+TEST_F(host_health_test, a_managed_group_is_degraded_while_a_host_could_be_its_missing_voter) {
+  for (const auto id : {1, 2, 3}) host(id).add_kinds()->set_replicas(3);
+  *replica(1).mutable_members() =
+      to_proto(core::membership::of_majority({{node_id(1), "a:1"}, {node_id(2), "b:1"}}));
+  host(3).clear_replicas();
+  EXPECT_TRUE(verdict().ends_with("group g is degraded: it has 2 of 3 voters\n")) << verdict();
+  cluster_map_.add_drained(3);
+  EXPECT_TRUE(verdict().starts_with("healthy")) << verdict();
+}
+
+TEST_F(host_health_test, a_survey_without_any_answer_is_no_cluster_without_groups) {
+  const auto silence = [](auto&&...) { return admin_reply{raft_errc::unreachable}; };
+  EXPECT_TRUE(
+      absl::IsUnavailable(group_admin(silence, known_, duration()).look_for_all().status()));
 }
 
 TEST_F(host_health_test, a_second_group_of_the_name_is_noticed_outside_the_members) {

@@ -98,6 +98,13 @@ class command_format {
   // - That of the second is the work that was due, and is logged before the other replacements.
   virtual frames opening_for(const readers& /*members*/) const { return {}; }
 
+  // For the log. Empty if the program lacks the type.
+  virtual std::string name_of_type(uint32_t /*id*/) const { return {}; }
+  // A query whose result is this error. Empty: there is none, so the whole read fails.
+  virtual std::string refused_query(const std::string& /*why*/) const { return {}; }
+  // Why some requests would fail while this program runs beside one with that description.
+  virtual std::string why_unfit_beside(std::string_view /*description*/) const { return {}; }
+
   // Its name if only operators and members may send this command or query; otherwise empty.
   virtual std::string_view privileged_command(std::string_view /*command*/) const { return {}; }
 };

@@ -75,6 +75,13 @@ class machine_features : public wrapper_hooks {
     replacements.add_all(commands);
   }
 
+  // -- for a machine whose results may differ in their bytes, or that has other effects -----------
+
+  // A hash of the results and effects since the last call; 0 if there were none. The node asks
+  // after each batch, and compares it with that of a replay and of the other members. Always return
+  // 0 to have nothing compared, or always nothing to have the bytes of the results compared.
+  virtual std::optional<uint64_t> take_checksum() { return std::nullopt; }
+
   // -- for a machine whose commands have types ----------------------------------------------------
 
   // See command_format.h. The node asks once, at its start. Null: any bytes may enter the log.

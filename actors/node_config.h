@@ -56,21 +56,32 @@ struct node_config {
   // on `check_states`.
   duration check_interval = std::chrono::hours(1);
   tracing_options tracing = {};
-  // For a committed command that kills its machine at every start. With `log_each_entry` the last
-  // line of the node's log names it. The machine never gets `skip_entries`, which must be the same
-  // on all members, and stay until each has a later snapshot.
+  // For a committed command that kills its machine at every start. With `log_each_entry` the node
+  // logs each index before it applies the entry. The machine never gets `skip_entries`, which must
+  // be the same on all members, and stay until each has a later snapshot.
   bool log_each_entry = false;
   std::set<log_index> skip_entries = {};
   // Where the program serves its own clients. The node only tells it in its status, so that any
   // member can direct a client to the leader.
   std::string client_address = {};
   // For how long the machine may work on one command or query, such as a script. The leader waits
-  // so much longer before it takes its machine for stalled, and transfers the leadership.
+  // so much longer before it takes its machine for stalled, and transfers the leadership. A request
+  // counts as hung after hang_timeout().
   duration longest_command{0};
   // Of a host: when its entities, timers and calls take this much memory, the shards that it leads
   // refuse to grow. 0: a third of what the machine, cgroup and rlimits allow the process.
   byte_count entity_memory = {};
+  // A replay may give other results than before for the entries up to here. Otherwise the node
+  // exits.
+  log_index accept_replay = {};
+  // For how long shutdown() waits for a last snapshot, which spares the next start its replay; 0:
+  // it takes none.
+  duration stop_snapshot_timeout = std::chrono::seconds(10);
 };
+
+inline duration hang_timeout(const node_config& config) {
+  return std::chrono::seconds(10) + 2 * config.longest_command;
+}
 
 // Whether a node can run with this config. The error is kInvalidArgument with one line, "NAME:
 // why". NAME is the first field that is wrong; the flags of //tools:node have the same names.

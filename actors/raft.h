@@ -291,10 +291,10 @@ class raft {
   // If this node leads, transfers the leadership and waits until another node has it, for two
   // election timeouts or `patience` at most. It blocks, like shutdown().
   void hand_over(duration patience = duration::max());
-  // Hands over, ends the node's actors and answers everything that waits. True when the log store
-  // has ended, so that its files are closed; false after `patience`, and the actors end later.
-  // Idempotent. Never call it from a callback or an actor, which it would wait for: they call
-  // stop().
+  // Hands over, takes a snapshot if there is time (node_config::stop_snapshot_timeout), ends the
+  // node's actors and answers everything that waits. True when the log store has ended, so that its
+  // files are closed; false after `patience`, and the actors end later. Idempotent. Never call it
+  // from a callback or an actor, which it would wait for: they call stop().
   bool shutdown(duration patience = duration::max());
   // Ends the actors without a handover and without waiting, as the last handle's destructor does.
   void stop();

@@ -1,4 +1,5 @@
-// For a program that runs as a service. Nothing else in the library touches a signal.
+// For a program that runs as a service. The rest of the library touches only the signals of a
+// crash.
 #pragma once
 
 #include <functional>

@@ -9,6 +9,7 @@
 //   --redis                                       with Redis clients
 //   --bank                                        with a replicated actor and its callers
 //   --releases                                    with several releases of such an actor
+//   --edits                                       with a release that changes a rule unversioned
 #include <cstdio>
 #include <cstring>
 #include <map>
@@ -16,6 +17,7 @@
 
 #include "proto/trace.h"
 #include "testing/bank/customers.h"
+#include "testing/bank/edits.h"
 #include "testing/bank/lock_users.h"
 #include "testing/bank/payments.h"
 #include "testing/bank/releases.h"
@@ -38,7 +40,8 @@ int main(int argc, char** argv) {
   const std::map<std::string, troupe::sim::invitation> guests{
       {"--redis", troupe::sim::redis_clients},      {"--bank", troupe::sim::bank_customers},
       {"--transfers", troupe::sim::bank_transfers}, {"--entities", troupe::sim::entity_payments},
-      {"--locks", troupe::sim::lock_users},         {"--releases", troupe::sim::program_releases}};
+      {"--locks", troupe::sim::lock_users},         {"--releases", troupe::sim::program_releases},
+      {"--edits", troupe::sim::edited_releases}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {
@@ -63,7 +66,7 @@ int main(int argc, char** argv) {
           stderr,
           "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
           "[--hosts | --managed] [--machines_on_disk | --redis | --bank | --transfers | --locks | "
-          "--entities | --releases] "
+          "--entities | --releases | --edits] "
           "[--verbose]\n",
           argv[0]);
       return 2;

@@ -15,6 +15,13 @@ bool room_runs_short(const growth& since) {
 // A snapshot costs too much when the log that it replaces is far smaller.
 bool is_worth_its_room(const growth& since) { return since.bytes.value >= since.size.value / 8; }
 
+bool replay_takes_long(const compaction& policy, const growth& since) {
+  const auto rate = policy.snapshot_rate ? policy.snapshot_rate : compaction().snapshot_rate;
+  const duration of_snapshot = std::chrono::seconds(since.size.value / rate.value);
+  return policy.snapshot_after_replay > duration() &&
+         since.replay >= std::max(policy.snapshot_after_replay, of_snapshot);
+}
+
 // How many of the newest entries have about so many bytes, if they are as large as those in
 // `since`.
 uint64_t entries_within(byte_count bytes, const growth& since) {
@@ -34,7 +41,8 @@ bool snapshot_is_due(const compaction& policy, const growth& since) {
       policy.snapshot_after_entries != 0 && since.entries >= policy.snapshot_after_entries;
   const bool bytes = policy.snapshot_after_bytes && since.bytes >= policy.snapshot_after_bytes;
   const bool room = is_automatic(policy) && room_runs_short(since) && is_worth_its_room(since);
-  return since.entries > 0 && (room || ((entries || bytes) && since.bytes >= since.size));
+  const bool time = is_automatic(policy) && replay_takes_long(policy, since);
+  return since.entries > 0 && (room || time || ((entries || bytes) && since.bytes >= since.size));
 }
 
 log_index purge_point(const compaction& policy, log_index snapshot, log_index before,

@@ -28,6 +28,9 @@ struct compaction {
   uint32_t compression = 0;
   // The entries that stay in the log have no more bytes than about this, however many they are.
   byte_count keep_bytes = MiB(64);
+  // A node that makes snapshots by itself also makes one when a replay would take this long; 0: not
+  // for this reason.
+  duration snapshot_after_replay = std::chrono::seconds(10);
 
   bool operator==(const compaction&) const = default;
 };
@@ -39,6 +42,7 @@ struct growth {
   byte_count bytes;
   byte_count size;
   byte_count room = no_bound;
+  duration replay{};  // the time that the machine took for these entries
 };
 
 // Whether a node takes snapshots without an order.
@@ -46,6 +50,7 @@ bool is_automatic(const compaction& policy);
 
 // A snapshot costs its size, so none is due for less log than that, whatever the policy says. But
 // the log may not take the room that the next snapshot needs: where it would, one is due earlier.
+// So it is when a replay would take long, and longer than the snapshot.
 bool snapshot_is_due(const compaction& policy, const growth& since);
 
 // The last entry that may be purged, now that there is a snapshot up to `snapshot`. `before`: the

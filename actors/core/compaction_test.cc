@@ -20,6 +20,18 @@ TEST(compaction_test, a_snapshot_is_due_by_entries_or_by_bytes) {
   EXPECT_FALSE(snapshot_is_due({0, byte_count(5000), 0}, grown(1'000'000, 4999)));
 }
 
+TEST(compaction_test, a_snapshot_is_due_when_a_replay_would_take_long_and_longer_than_it) {
+  const auto after = [](int seconds, byte_count size, const compaction& policy = {}) {
+    return snapshot_is_due(policy,
+                           {.entries = 1, .size = size, .replay = std::chrono::seconds(seconds)});
+  };
+  EXPECT_FALSE(after(9, MiB(1)));
+  EXPECT_TRUE(after(10, MiB(1)));
+  EXPECT_FALSE(after(10, MiB(1024)));
+  EXPECT_TRUE(after(16, MiB(1024)));
+  EXPECT_FALSE(after(99, MiB(1), {0, byte_count(0)}));
+}
+
 TEST(compaction_test, never_is_a_policy) {
   const compaction never{0, byte_count(0), 0};
   EXPECT_FALSE(snapshot_is_due(never, grown(1'000'000'000, 1'000'000'000)));

@@ -20,6 +20,7 @@
 #include "actors/network/listener.h"
 #include "actors/protocol/edge/exit_failure.h"
 #include "actors/protocol/edge/exits.h"
+#include "actors/protocol/edge/stopping.h"
 #include "actors/protocol/messages/placement.h"
 #include "actors/runtime/compat/system.h"
 #include "storage/try.h"
@@ -370,11 +371,13 @@ bool group_host::shutdown(duration patience) {
       transfers[transfers.size() - 1 - wake_queue::max_waking].wait_for(left() / 2);
   }
   for (const auto& answer : transfers) answer.wait_for(left() / 2);
+  auto nodes = p_->replicas->nodes();
+  take_last_snapshots(nodes, left() / 4);
   stop();
   for (auto& r : replicas) r.node->stop();
   // The registry may have started further nodes before it exited.
-  if (!p_->exits.await(left())) return false;
-  auto nodes = p_->replicas->nodes();
+  if (!p_->exits.await(exit_timeout(nodes, left()))) return false;
+  nodes = p_->replicas->nodes();
   return std::ranges::all_of(nodes, [&](raft& node) { return node.shutdown(left()); });
 }
 

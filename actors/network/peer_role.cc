@@ -36,7 +36,9 @@ needed_access access_for(const auto& /*of_raft*/, const access_rules& /*rules*/)
 needed_access access_for(const read& m, const access_rules& rules) {
   return access_by_format(rules, m.group, m.queries).value_or(needed_access());
 }
-needed_access access_for(const status_request& /*m*/, const access_rules& /*rules*/) { return {}; }
+needed_access access_for(const status_request& m, const access_rules& /*rules*/) {
+  return m.suspect ? needed_access{access_role::member} : needed_access();
+}
 needed_access access_for(const hash_log& /*m*/, const access_rules& /*rules*/) {
   return {access_role::operator_role};
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/core/membership.h"
 #include "actors/protocol/messages/errors.h"
+#include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/actor_snapshot.h"
 #include "actors/replicated/agreement/actor_format.h"
 #include "actors/replicated/typed_state.h"
@@ -56,6 +57,7 @@ caf::error error_of_exception() {
     what = e.what();
   } catch (...) {  // NOLINT(bugprone-empty-catch): it has no text of its own
   }
+  machine_activity::log_exception(what);
   return make_error(caf::sec::runtime_error, what);
 }
 
@@ -102,6 +104,7 @@ void actor_machine::set_founding(uint64_t founding) {
 void actor_machine::apply(log_index first, frames_view commands, frames& results) {
   for (const auto command : commands) {
     at_ = std::exchange(first, first.next());
+    machine_activity::on_entries(at_, at_);
     apply_one(command);
     results.add(result_);
   }
@@ -193,6 +196,7 @@ void actor_machine::apply_decision(const own_entry& entry) {
       !last || last->cluster != next->cluster ||
       codec::encode(last->types.messages) != codec::encode(next->types.messages))
     agenda_.follow(*next, own_types());
+  agenda_.checksum().follow(own_types(), next->types);
   on_decision(*next, at_);
   library_.agreed = std::move(next);
   note_retirement();
@@ -327,7 +331,9 @@ void actor_machine::write(message_entry entry, const translator& to_own, client 
     entry.body = *converted;
   }
   result_.clear();
-  if (state_->write(entry, {&agenda_, version_, sender}, result_)) return;
+  machine_activity::on_handler(entry.id);
+  if (state_->write(entry, {&agenda_, version_, sender}, result_))
+    return agenda_.checksum().add_result(entry.id, result_);
   if (const auto* own = own_types().find_handled(entry.id))
     give_up(own->name, " does not take its bytes");
   give_up("it has no handler for message ", absl::Hex(entry.id, absl::kZeroPad8));
@@ -362,12 +368,18 @@ void actor_machine::query(std::string_view question, frames& results) {
 }
 
 bool actor_machine::answer(message_entry entry) {
+  const bool is_described = queries_.count > 0;
+  queries_.count -= is_described ? 1 : 0;
   if (const auto own = own_entry_in(entry)) {
     result_ = answer_own(*own);
     return !result_.empty();
   }
-  const bool is_described = queries_.count > 0;
-  queries_.count -= is_described ? 1 : 0;
+  machine_activity::on_handler(entry.id);
+  if (const auto& is_read = own_types().is_read;
+      is_read.contains(entry.id) && !is_read.at(entry.id)) {
+    result_ = refusal("its handler is `const` at the sender, but not at the node that answers");
+    return true;
+  }
   if (entry.since > version_) {
     result_ = too_early(entry);
     return true;
@@ -385,6 +397,7 @@ bool actor_machine::answer(message_entry entry) {
 // Returns nothing for an unknown query.
 std::string actor_machine::answer_own(const own_entry& entry) {
   if (entry.is<own_request::types>()) return open(entry, queries_) ? queries_.answer : "";
+  if (entry.is<own_request::refused>()) return refusal(std::string(entry.payload));
   if (const auto* outputs = entry.as<own_request::outputs>())
     return result_with(agenda_.outputs_after(outputs->after_id));
   if (entry.is<own_request::pending_calls>())
@@ -439,6 +452,7 @@ std::unique_ptr<snapshot_source> actor_machine::begin_snapshot() {
 
 absl::Status actor_machine::restore(snapshot_source& from) {
   TROUPE_TRY_LET(library_, restore_into(*state_, from));
+  if (library_.agreed) agenda_.checksum().follow(own_types(), library_.agreed->types);
   at_ = from.last();
   commands_.count = 0;
   return absl::OkStatus();

@@ -28,6 +28,7 @@ class actor_machine : public machine {
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
   std::unique_ptr<digest_source> begin_digest() override;
+  std::optional<uint64_t> take_checksum() override { return agenda_.checksum().take(); }
   std::shared_ptr<const command_format> format() const override;
   version_range supported_versions() const override { return state_->versions(); }
   void set_version(machine_version now) override { version_ = now; }

@@ -42,6 +42,7 @@ class description_builder {
 
   void add_client_message(const std::string& name);
   void add_kind(const request_kind& kind);
+  void set_is_read(type_hash id, bool is_read);
   void add_output(type_hash id);
   void add_notice(type_hash id);
   void add_retired(type_hash id);

@@ -72,6 +72,10 @@ const front::options* settings_of(const caf::actor& handle) {
   return actor != nullptr ? &actor->settings() : nullptr;
 }
 
+std::shared_ptr<machine> new_machine(const actor_description& what) {
+  return exactly_once(std::make_shared<actor_machine>(what.make_state()));
+}
+
 absl::Status foreign_handle() {
   return absl::InvalidArgumentError(
       "the handle is not from spawn_replicated or connect in this process");
@@ -95,8 +99,7 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
   TROUPE_TRY(check_names(what));
   if (what.decode_output != nullptr && !receiver)
     return absl::InvalidArgumentError("the actor has outputs, and needs a receiver for them");
-  TROUPE_TRY_LET(auto node,
-                 start(exactly_once(std::make_shared<actor_machine>(what.make_state()))));
+  TROUPE_TRY_LET(auto node, start(new_machine(what)));
   attach_couriers(system, node, what, receiver);
   return front::start(
       system, with_program(what, {.servers = {node.server()},
@@ -110,7 +113,8 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  const member_options& options, const caf::actor& receiver) {
   auto start = [&](std::shared_ptr<machine> m) {
-    if (!options.check_against.empty()) exit_with(check_actor_program(system, options, *m));
+    if (!options.check_against.empty())
+      exit_with(check_actor_program(system, options, [&] { return new_machine(what); }));
     return start_member(system, options, std::move(m));
   };
   return spawn(system, what, start, options.request_timeout, receiver);

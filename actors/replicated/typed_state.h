@@ -107,6 +107,7 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     description_builder b(log_name_of<T>());
     auto& d = b.fields();
     (b.add_client_message(log_name_of<Ms>()), ...);
+    (b.set_is_read(id_of<Ms>(), handler<T, Ms>::is_read), ...);
     (b.add_output(id_of<Outputs>()), ...);
     d.outputs_have_life = has_life_in_outputs<T>;
     d.make_state = [] { return std::unique_ptr<erased_state>(new typed_state()); };

@@ -151,6 +151,12 @@ class env {
   // many bytes one log may still write while it is. Both are cheap; free_space() updates them.
   virtual bool has_room() const { return true; }
   virtual uint64_t reserve_left() const { return 0; }
+
+  // Maps a file of `size` bytes into memory, for any thread. One that is missing or unreadable is
+  // made anew, with zeros. Its content outlives the process, but is never known to be durable.
+  virtual absl::StatusOr<std::shared_ptr<void>> map(const std::string& path, size_t /*size*/) {
+    return absl::UnimplementedError("map " + path);
+  }
 };
 
 }  // namespace troupe::storage

@@ -196,6 +196,8 @@ memory_env::memory_env(const memory_env& from)
     }
     return copy;
   };
+  for (const auto& [path, bytes] : from.mapped_)
+    mapped_[path] = std::make_shared<std::string>(*bytes);
   for (const auto& [path, node] : from.live_) live_[path] = copy_of(node);
   for (const auto& [path, node] : from.durable_) durable_[path] = copy_of(node);
   for (auto change : from.unsynced_) {
@@ -205,6 +207,12 @@ memory_env::memory_env(const memory_env& from)
 }
 
 memory_env::~memory_env() = default;
+
+absl::StatusOr<std::shared_ptr<void>> memory_env::map(const std::string& path, size_t size) {
+  auto& bytes = mapped_[path];
+  if (!bytes || bytes->size() < size) bytes = std::make_shared<std::string>(size, '\0');
+  return std::shared_ptr<void>(bytes, bytes->data());
+}
 
 void memory_env::crash(uint64_t seed) {
   survival fate(seed);
@@ -217,6 +225,11 @@ void memory_env::crash(uint64_t seed) {
     node->content.crash(keeps);
     node->allocated = 0;
     node->locked = node->claimed = false;
+  }
+  for (auto& [path, bytes] : mapped_) {
+    bytes = std::make_shared<std::string>(*bytes);
+    for (size_t at = 0; at < bytes->size(); at += memory_sector_size)
+      if (!fate.keeps()) bytes->replace(at, memory_sector_size, memory_sector_size, '\0');
   }
   live_ = durable_;
   fault_ = nullptr;

@@ -28,6 +28,9 @@ class memory_env final : public env {
   memory_env(const memory_env& from);
   ~memory_env() override;
 
+  // Mapped files are kept apart from the others, and have no faults. A crash may erase any sector.
+  absl::StatusOr<std::shared_ptr<void>> map(const std::string& path, size_t size) override;
+
   // -- power -------------------------------------------------------------------------------------
 
   // The power fails and comes back. The seed decides what survives of unsynced changes. Open files
@@ -127,6 +130,7 @@ class memory_env final : public env {
 
   names live_;  // files and directories
   names durable_;
+  std::map<std::string, std::shared_ptr<std::string>> mapped_;
   std::vector<entry_change> unsynced_;
   fault fault_;
   fault read_fault_;

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -175,6 +176,12 @@ class posix_file final : public file {
 
   absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
     return make_posix_env(mode_)->open(path_beside(name), open_mode::reading);
+  }
+
+  absl::StatusOr<std::shared_ptr<void>> map(size_t size) {
+    void* const at = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd_.get(), 0);
+    if (at == MAP_FAILED) return error("map", path(), errno);
+    return std::shared_ptr<void>(at, [size](void* mapped) { ::munmap(mapped, size); });
   }
 
  private:
@@ -354,6 +361,19 @@ class posix_env final : public env {
     struct statvfs disk;
     if (uninterrupted([&] { return ::statvfs(dir.c_str(), &disk); }) < 0) return UINT64_MAX;
     return has_size(disk) ? uint64_t{disk.f_bavail} * disk.f_frsize : UINT64_MAX;
+  }
+
+  // The file is read or written first, since the mapping would report an error as a signal.
+  absl::StatusOr<std::shared_ptr<void>> map(const std::string& path, size_t size) override {
+    auto opened = open(path, open_mode::existing);
+    if (absl::IsNotFound(opened.status())) opened = open(path, open_mode::create);
+    TROUPE_TRY(opened.status());
+    auto& which = static_cast<posix_file&>(**opened);
+    if (which.read(0, size).value_or("").size() != size) {
+      TROUPE_TRY(which.allocate(size));
+      TROUPE_TRY(which.write(0, std::string(size, '\0')));
+    }
+    return which.map(size);
   }
 
  private:

@@ -8,6 +8,7 @@
 //   <dir>/beginning                        a copy of the newest header, in case that snapshot is
 //                                          corrupt or gone
 //   <dir>/DIVERGED                         why the node's state is wrong, until there is a snapshot
+//   <dir>/recorder                         the machine's results and its work in progress
 //
 // A snapshot gets its name when all of it is durable, so a crash at any point leaves the old one or
 // the new one. After that, older ones lose their names at once and their bytes a piece at a time.
@@ -108,6 +109,11 @@ class snapshot_store {
   absl::Status keep();
   // Drops the unfinished snapshot.
   absl::Status give_up();
+
+  // As env::map, for actors/protocol/recorder.
+  absl::StatusOr<std::shared_ptr<void>> map_recorder(size_t size) {
+    return files_.map(dir_ + "/recorder", size);
+  }
 
   // The removed files that still take space. The caller frees them in pieces; closing the store
   // frees the rest.

@@ -60,6 +60,8 @@ class compared_machine final : public machine {
     inner_->set_membership(at, members);
   }
   void set_time(log_time now) override { inner_->set_time(now); }
+  // replica_history compares each result, and can tell more about a difference than a node.
+  std::optional<uint64_t> take_checksum() override { return 0; }
   log_time due() const override { return inner_->due(); }
 
  private:

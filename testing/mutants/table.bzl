@@ -924,6 +924,20 @@ _RELEASES = [
         checks = {"releases": "releases_test.*"},
     ),
     dict(
+        name = "accept_any_replay",
+        why = "A release with a changed rule rewrites the history on all nodes alike.",
+        file = "actors/core/result_history.cc",
+        edits = [_swap("known->sum != now_.sum", "false")],
+        checks = {"releases": "releases_test.no_release_changes_*"},
+    ),
+    dict(
+        name = "compare_no_results_between_members",
+        why = "During a rollout, members give other answers than the client got.",
+        file = "actors/core/result_history.cc",
+        edits = [_swap("ours.at > after", "false")],
+        checks = {"releases": "releases_test.no_release_changes_*"},
+    ),
+    dict(
         name = "log_a_message_without_its_missing_fields",
         why = "Each member fills in its own initial value.",
         file = "actors/replicated/agreement/envelope_plan.cc",

@@ -170,6 +170,10 @@ std::string said(const admin_reply& m) {
                       m.why.empty() ? "" : ": " + m.why);
 }
 
+std::string said(const hash_log&) { return "which results?"; }
+
+std::string said(const log_hash&) { return "their checksums"; }
+
 std::string said(const status_request&) { return "who leads?"; }
 
 std::string said(const status& s) {
@@ -264,6 +268,7 @@ words describe(const caf::message& m, const entry_at& known) {
       tell_if<admin_request>(m, known, "admin_request", w) ||
       tell_if<admin_reply>(m, known, "admin_reply", w) ||
       tell_if<status_request>(m, known, "status_request", w) ||
+      tell_if<hash_log>(m, known, "hash_log", w) || tell_if<log_hash>(m, known, "log_hash", w) ||
       tell_if<status>(m, known, "status", w) || tell_if<caf::error>(m, known, "error", w);
   return told ? w : words{"message", ""};
 }

@@ -20,9 +20,11 @@ set(troupe_library_units
     actors/core/quorum.cc
     actors/core/quorum_text.cc
     actors/core/registrar.cc
+    actors/core/result_history.cc
     actors/core/roll_call.cc
     actors/core/roster.cc
     actors/core/sleep.cc
+    actors/core/suspect_table.cc
     actors/core/timekeeper.cc
     actors/core/versions.cc
     actors/core/vote_order.cc
@@ -74,6 +76,7 @@ set(troupe_library_units
     actors/hosts/start/host.cc
     actors/hosts/start/host_join.cc
     actors/hosts/start/join_scanner.cc
+    actors/hosts/start/member_replay.cc
     actors/hosts/start/program_check.cc
     actors/hosts/start/waiting_room.cc"
   "actors/network/admission.cc
@@ -156,7 +159,8 @@ set(troupe_library_units
     actors/protocol/handle/raft_admin.cc
     actors/protocol/handle/raft_observe.cc
     actors/protocol/handle/raft_snapshots.cc
-    actors/protocol/handle/snapshot_stream.cc"
+    actors/protocol/handle/snapshot_stream.cc
+    actors/protocol/handle/stopping.cc"
   "actors/protocol/leader/address_check.cc
     actors/protocol/leader/duties.cc
     actors/protocol/leader/evaluation_queue.cc
@@ -191,6 +195,12 @@ set(troupe_library_units
     actors/protocol/messages/wire.cc
     actors/protocol/messages/wire_admin.cc
     actors/protocol/messages/wire_snapshot.cc"
+  "actors/protocol/recorder/activity_monitor.cc
+    actors/protocol/recorder/crash_signals.cc
+    actors/protocol/recorder/machine_activity.cc
+    actors/protocol/recorder/recorder.cc
+    actors/protocol/recorder/replay_check.cc
+    actors/protocol/recorder/result_hasher.cc"
   "actors/protocol/server/candidate.cc
     actors/protocol/server/digest_checker.cc
     actors/protocol/server/directory_guard.cc
@@ -203,10 +213,12 @@ set(troupe_library_units
     actors/protocol/server/log_repairer.cc
     actors/protocol/server/request_router.cc
     actors/protocol/server/requests.cc
+    actors/protocol/server/result_comparer.cc
     actors/protocol/server/server.cc
     actors/protocol/server/snapshot_fetcher.cc
     actors/protocol/server/snapshots.cc
     actors/protocol/server/state_repairer.cc
+    actors/protocol/server/suspect_reporter.cc
     actors/protocol/server/whereabouts.cc"
   "actors/protocol/start/node.cc
     actors/protocol/start/node_config.cc"
@@ -278,6 +290,7 @@ set(troupe_library_units
     actors/replicated/types/describe.cc
     actors/replicated/types/entries.cc
     actors/replicated/types/enumerators.cc
+    actors/replicated/types/handler_checksum.cc
     actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
@@ -364,7 +377,8 @@ set(troupe_library_units
   "storage/snapshots/links.cc
     storage/snapshots/seed.cc
     storage/snapshots/snapshot_file.cc
-    storage/snapshots/snapshot_store.cc"
+    storage/snapshots/snapshot_store.cc
+    storage/snapshots/snapshot_stream.cc"
   "third_party/caf_tsan.cc"
   "tools/package/built_with.cc"
 )
@@ -501,6 +515,7 @@ set(troupe_headers
   "actors/core/lease_rules.h"
   "actors/core/log_clock.h"
   "actors/core/log_view.h"
+  "actors/core/machine_reports.h"
   "actors/core/member_change.h"
   "actors/core/membership.h"
   "actors/core/messages.h"
@@ -511,10 +526,12 @@ set(troupe_headers
   "actors/core/quorum_text.h"
   "actors/core/refusal_reason.h"
   "actors/core/registrar.h"
+  "actors/core/result_history.h"
   "actors/core/roll_call.h"
   "actors/core/roster.h"
   "actors/core/sleep.h"
   "actors/core/space_policy.h"
+  "actors/core/suspect_table.h"
   "actors/core/time_offset.h"
   "actors/core/timekeeper.h"
   "actors/core/timing.h"
@@ -579,6 +596,7 @@ set(troupe_headers
   "actors/hosts/start/founding.h"
   "actors/hosts/start/host_join.h"
   "actors/hosts/start/join_scanner.h"
+  "actors/hosts/start/member_replay.h"
   "actors/hosts/start/program_check.h"
   "actors/hosts/start/waiting_room.h"
   "actors/hosts/wake_queue.h"
@@ -687,6 +705,7 @@ set(troupe_headers
   "actors/protocol/edge/intake.h"
   "actors/protocol/edge/node_parts.h"
   "actors/protocol/edge/slots.h"
+  "actors/protocol/edge/stopping.h"
   "actors/protocol/edge/supervised_worker.h"
   "actors/protocol/edge/watchdog.h"
   "actors/protocol/edge/weak_handle.h"
@@ -756,6 +775,12 @@ set(troupe_headers
   "actors/protocol/messages/version.h"
   "actors/protocol/messages/wire.h"
   "actors/protocol/messages/wire_vocabulary.h"
+  "actors/protocol/recorder/activity_monitor.h"
+  "actors/protocol/recorder/crash_signals.h"
+  "actors/protocol/recorder/machine_activity.h"
+  "actors/protocol/recorder/recorder.h"
+  "actors/protocol/recorder/replay_check.h"
+  "actors/protocol/recorder/result_hasher.h"
   "actors/protocol/server/advice.h"
   "actors/protocol/server/candidate.h"
   "actors/protocol/server/contact.h"
@@ -774,10 +799,12 @@ set(troupe_headers
   "actors/protocol/server/peer_table.h"
   "actors/protocol/server/request_router.h"
   "actors/protocol/server/resolver.h"
+  "actors/protocol/server/result_comparer.h"
   "actors/protocol/server/server.h"
   "actors/protocol/server/server_part.h"
   "actors/protocol/server/snapshot_fetcher.h"
   "actors/protocol/server/state_repairer.h"
+  "actors/protocol/server/suspect_reporter.h"
   "actors/protocol/server/whereabouts.h"
   "actors/protocol/state/apply_queue.h"
   "actors/protocol/state/bytes_source.h"
@@ -869,6 +896,7 @@ set(troupe_headers
   "actors/replicated/types/describe.h"
   "actors/replicated/types/entries.h"
   "actors/replicated/types/enumerators.h"
+  "actors/replicated/types/handler_checksum.h"
   "actors/replicated/types/object_style.h"
   "actors/replicated/types/own_entries.h"
   "actors/replicated/types/own_request.h"
@@ -931,6 +959,7 @@ set(troupe_headers
   "proto/logging/async_stderr.h"
   "proto/logging/log_queue.h"
   "proto/machine_entries.h"
+  "proto/mix_hash.h"
   "proto/recent_batches.h"
   "proto/state_digest.h"
   "proto/text_of.h"
@@ -1009,6 +1038,7 @@ set(troupe_headers
   "storage/snapshots/seed.h"
   "storage/snapshots/snapshot_file.h"
   "storage/snapshots/snapshot_store.h"
+  "storage/snapshots/snapshot_stream.h"
   "storage/try.h"
   "testing/groups/host_operator.h"
   "testing/groups/managed_hosts.h"

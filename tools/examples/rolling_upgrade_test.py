@@ -95,6 +95,7 @@ class RollingUpgradeTest(unittest.TestCase):
         for number in 1, 2:
             self.replace(number, NEW)
         self.assertEqual(self.load.steps(), [10])
+        self.members[2].command.append('--troupe.stop-snapshot-timeout=0s')
         self.replace(3, NEW)
         self.await_version(1)
         for what in 'entry', 'the snapshot':

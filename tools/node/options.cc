@@ -111,6 +111,7 @@ absl::Status read_for_clients(node_flags& f) {
     return bad("script_timeout", "must be from 10ms to 25s");
   f.script_timeout = absl::ToChronoMilliseconds(script);
   f.config.longest_command = f.script_timeout;
+  f.config.stop_snapshot_timeout = {};  // every release replays its log alike
   f.lease_reads = absl::GetFlag(FLAGS_lease_reads);
   const auto events = kv::parse_notifications(absl::GetFlag(FLAGS_notify_keyspace_events));
   if (!events) return bad("notify_keyspace_events", "takes letters of KEAg$lshzxetd");

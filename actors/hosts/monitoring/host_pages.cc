@@ -88,7 +88,10 @@ class host_source final : public page_source {
     stall_detector::extend(stalls_.disk, v.disk_hangs);
   }
 
-  std::string why_unhealthy() override { return host_fault(unhealthy_after); }
+  std::string why_unhealthy() override {
+    const auto why = host_fault(unhealthy_after);
+    return why.empty() ? hung_replica() : why;
+  }
 
   std::string why_unready() override {
     const auto why = host_fault(unready_after);
@@ -131,6 +134,17 @@ class host_source final : public page_source {
     if (v.has_exited || v.is_stopping) return "the host is stopping";
     const std::lock_guard lock(stalls_mutex_);
     return stall_beyond(limits, stalls_);
+  }
+
+  // Only a restart of the process ends a handler that hangs.
+  std::string hung_replica() const {
+    const auto host = host_.lock();
+    if (!host) return "";
+    const auto hang_of = [](const metrics& m) { return m.hang; };
+    for (const auto& r : host_vitals::replicas_of(*host))
+      if (const auto why = r.node.ok() ? r.node->board()->read(hang_of) : ""; !why.empty())
+        return r.record.name() + ": " + why;
+    return "";
   }
 
   // Reading thousands of boards takes milliseconds, so all requests of a moment share one survey.

@@ -110,6 +110,8 @@ class cluster_map_machine final : public machine {
     bytes_ = cluster_map_.SerializeAsString();
     return absl::OkStatus();
   }
+  // Each result is the whole state, which the digest compares.
+  std::optional<uint64_t> take_checksum() override { return 0; }
   std::unique_ptr<digest_source> begin_digest() override { return digest_of(bytes_); }
 
  private:

@@ -5,18 +5,22 @@
 #include <cstdlib>
 #include <filesystem>
 #include <map>
+#include <set>
+#include <stdexcept>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "actors/command_format.h"
+#include "actors/core/result_history.h"
 #include "actors/hosts/backup_list.h"
 #include "actors/hosts/client/ask_any_server.h"
 #include "actors/hosts/client/link_pool.h"
 #include "actors/hosts/host_survey.h"
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/routing.h"
+#include "actors/hosts/start/member_replay.h"
 #include "actors/operations/join/member_list.h"
-#include "actors/protocol/state/seed_replay.h"
 #include "storage/env/posix_env.h"
 #include "storage/try.h"
 
@@ -37,22 +41,15 @@ absl::Status check_version(machine& program, machine_version version) {
 
 // -- a backup -------------------------------------------------------------------------------------
 
-absl::Status load_backup(storage::snapshot_reader& backup, machine& into) {
-  const node_config config;
-  machine_rules rules(into, config);
-  const auto go_on = [] { return absl::OkStatus(); };
-  if (has_state(backup.meta())) TROUPE_TRY(check_version(into, backup.meta().version));
-  TROUPE_TRY(load_state(backup, into, rules, go_on));
-  return backup.meta().seed_state ? replay_seed(backup, into, rules, go_on) : absl::OkStatus();
-}
-
 absl::Status check_backup(const std::string& file, machine& program) {
   const auto files = storage::make_posix_env();
   const auto backup = storage::snapshot_reader::open(*files, file);
   if (const auto whole = backup.ok() ? (*backup)->verify() : backup.status(); !whole.ok())
     return absl::DataLossError(whole.message());
   try {
-    const auto loaded = load_backup(**backup, program);
+    const node_config config;
+    machine_rules rules(program, config);
+    const auto loaded = load_backup(**backup, program, rules);
     return loaded.ok() ? loaded : absl::FailedPreconditionError(loaded.message());
   } catch (const std::exception& e) {
     return absl::FailedPreconditionError(e.what());
@@ -69,6 +66,8 @@ absl::StatusOr<kinds_by_group> groups_in_backup(const std::string& dir) {
 
 // -- a running cluster ----------------------------------------------------------------------------
 
+constexpr auto is_any = [](const auto& /*reply*/) { return true; };
+
 class running_cluster {
  public:
   static absl::StatusOr<std::unique_ptr<running_cluster>> at(caf::actor_system& system,
@@ -81,13 +80,14 @@ class running_cluster {
       return absl::InvalidArgumentError(s.message());
     auto links = link_pool::of(system, o.tls, o.tls_name, o.network);
     if (!links.ok()) return absl::InvalidArgumentError(links.status().message());
-    auto made = std::make_unique<running_cluster>(system, *std::move(links), o.request_timeout);
+    auto made = std::make_unique<running_cluster>(system, *std::move(links), o);
     for (const auto& address : addresses) made->given_.push_back(made->open(address));
     return made;
   }
 
-  running_cluster(caf::actor_system& system, std::shared_ptr<link_pool> links, duration timeout)
-      : system_(system), links_(std::move(links)), timeout_(timeout) {}
+  running_cluster(caf::actor_system& system, std::shared_ptr<link_pool> links,
+                  const member_options& o)
+      : system_(system), links_(std::move(links)), options_(o) {}
 
   // Asks every host that the first one to answer knows.
   absl::StatusOr<kinds_by_group> list_groups() {
@@ -105,9 +105,31 @@ class running_cluster {
     return found;
   }
 
-  absl::Status check(machine& program) { return check(program, given_); }
-  absl::Status check(machine& program, const std::string& group) {
-    return check(program, replicas_.at(group));
+  // `group` is empty for a plain cluster.
+  absl::Status check(const machine_maker& make, const std::string& group) {
+    const auto& via = group.empty() ? given_ : replicas_.at(group);
+    const auto view = ask<status>(via, status_request{}, is_usable);
+    if (!view) return absl::UnavailableError("no member with a leader answered in time");
+    const auto program = make();
+    TROUPE_TRY(check_types(*program, *view, via));
+    if (!program->format()) return absl::OkStatus();
+    auto servers = via;
+    if (group.empty())
+      for (const auto& [id, member] : view->members.nodes())
+        if (const auto server = open(member.address); std::ranges::count(via, server) == 0)
+          servers.push_back(server);
+    auto config = options_.node;
+    if (options_.skip_entries_by_group.contains(group))
+      config.skip_entries = options_.skip_entries_by_group.at(group);
+    return replay_members(make, *view, servers, config);
+  }
+
+  // For the end of the result.
+  std::string reservations() const {
+    if (not_replayed_.empty()) return "";
+    return absl::StrCat(
+        "; not replayed, since they do not answer or run a release before 0.6.0: nodes ",
+        absl::StrJoin(not_replayed_, ", ", absl::StreamFormatter()));
   }
 
  private:
@@ -133,27 +155,27 @@ class running_cluster {
     return absl::UnavailableError(who + " answered with its groups");
   }
 
-  absl::Status check(machine& program, const std::vector<peer_actor>& members) {
-    const auto is_usable = [](const status& s) {
-      return s.leader && s.state_lost.empty() && s.machine.halted.empty() &&
-             s.applied >= s.committed;
-    };
-    const auto view = ask<status>(members, status_request{}, is_usable);
-    if (!view) return absl::UnavailableError("no member with a leader answered in time");
-    TROUPE_TRY(check_version(program, view->machine.version));
+  static bool is_usable(const status& s) {
+    return s.leader && s.state_lost.empty() && s.machine.halted.empty() && s.applied >= s.committed;
+  }
+
+  absl::Status check_types(machine& program, const status& view,
+                           const std::vector<peer_actor>& members) {
+    TROUPE_TRY(check_version(program, view.machine.version));
     const auto format = program.format();
     if (!format || format->requirements_query().empty()) return absl::OkStatus();
-    if (view->machine.description.empty())
+    if (view.machine.description.empty())
       return absl::UnimplementedError("the cluster does not describe its types");
+    TROUPE_TRY(unfit_unless_empty(format->why_unfit_beside(view.machine.description)));
     read question;
     question.queries.add(format->requirements_query());
     const auto answer =
         ask<outcome>(members, question, [](const outcome& o) { return !o.results.empty(); });
     if (!answer) return absl::UnavailableError("no leader answered in time");
     const auto fit = format->assess_requirements(*answer->results.begin());
-    if (!fit) return unfit_unless_empty(format->why_unfit_to_replace(view->machine.description));
+    if (!fit) return unfit_unless_empty(format->why_unfit_to_replace(view.machine.description));
     TROUPE_TRY(unfit_unless_empty(fit->obstacle));
-    return fit->snapshot_needed ? check_snapshots(members, view->members, fit->snapshot_needed)
+    return fit->snapshot_needed ? check_snapshots(members, view.members, fit->snapshot_needed)
                                 : absl::OkStatus();
   }
 
@@ -172,10 +194,50 @@ class running_cluster {
     return absl::OkStatus();
   }
 
+  // One replay stands for all members with the same snapshot and results.
+  absl::Status replay_members(const machine_maker& make, const status& view,
+                              const std::vector<peer_actor>& servers, const node_config& config) {
+    constexpr std::chrono::seconds timeout(2);
+    auto left = view.members.nodes();
+    std::map<log_index, std::vector<core::result_mark>> replayed;  // by the end of the snapshot
+    for (const auto& server : servers) {
+      if (left.empty()) break;
+      const auto own = ask_any_server<status>(
+          system_, [&] { return std::vector{server}; }, status_request{}, timeout, timeout, is_any);
+      if (!own || !left.contains(own->id) || !view.members.admits(own->id, own->incarnation))
+        continue;
+      left.erase(own->id);
+      TROUPE_TRY_LET(const auto data, data_of(*own, server));
+      if (data.results.empty()) not_replayed_.insert(own->id);
+      const auto known =
+          core::compare_results(replayed[own->snapshot], data.results, own->snapshot);
+      if (known.reached > own->snapshot && known.reached >= view.applied && !known.difference)
+        continue;
+      TROUPE_TRY(replay_member(data, *make(), config));
+      replayed[own->snapshot] = data.results;
+    }
+    for (const auto& [id, member] : left) not_replayed_.insert(id);
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<member_data> data_of(const status& member, const peer_actor& server) {
+    const auto silence = absl::UnavailableError(
+        absl::StrCat("node ", member.id.value, " did not send its data in time"));
+    const auto hash = ask<log_hash>({server}, hash_log{.results_after = member.snapshot}, is_any);
+    if (!hash) return silence;
+    const auto fetch = [=, this](const backup_request& m) -> absl::StatusOr<backup_reply> {
+      if (auto reply = ask<backup_reply>({server}, m, is_any)) return *std::move(reply);
+      return silence;
+    };
+    return member_data{member.id, static_cast<bool>(member.snapshot), hash->results, fetch};
+  }
+
   caf::actor_system& system_;
   const std::shared_ptr<link_pool> links_;
   std::vector<std::shared_ptr<link_pool::link>> open_;
-  const duration timeout_;
+  const member_options& options_;
+  const duration timeout_ = options_.request_timeout;
+  std::set<node_id> not_replayed_;
   std::vector<peer_actor> given_;
   std::map<std::string, std::vector<peer_actor>> replicas_;  // by group
 };
@@ -185,36 +247,41 @@ bool is_backup(const std::string& source) {
   return std::filesystem::exists(source, ignored);
 }
 
-absl::StatusOr<std::shared_ptr<machine>> machine_for(const std::string& group,
-                                                     const std::string& kind,
-                                                     const std::vector<group_kind>& kinds) {
+// `cluster` is null for a backup. A machine without a format may keep its state on a disk, which
+// loading would overwrite. So only its kind and version are checked.
+absl::Status check_group(const std::string& group, const std::string& kind,
+                         const std::vector<group_kind>& kinds, running_cluster* cluster,
+                         const std::string& backup) try {
   const auto known = std::ranges::find(kinds, kind, &group_kind::name);
   if (known == kinds.end())
     return absl::FailedPreconditionError(
         absl::StrCat("this program has no kind '", absl::CHexEscape(kind), "'"));
-  try {
+  const auto make = [&] {
     if (auto made = known->make_machine(group)) return made;
-    return absl::FailedPreconditionError("its kind makes no machine");
-  } catch (const std::exception& e) {
-    return absl::FailedPreconditionError(e.what());
-  }
+    throw std::runtime_error("its kind makes no machine");
+  };
+  if (cluster != nullptr) return cluster->check(make, group);
+  const auto program = make();
+  return program->format() ? check_backup(backup_file_of(backup, group), *program)
+                           : absl::OkStatus();
+} catch (const std::exception& e) {
+  return absl::FailedPreconditionError(e.what());
 }
 
 }  // namespace
 
 absl::StatusOr<std::string> check_actor_program(caf::actor_system& system,
-                                                const member_options& options, machine& empty) {
+                                                const member_options& options,
+                                                const machine_maker& make) {
   if (is_backup(options.check_against)) {
-    TROUPE_TRY(check_backup(options.check_against, empty));
+    TROUPE_TRY(check_backup(options.check_against, *make()));
     return "the backup";
   }
   TROUPE_TRY_LET(const auto cluster, running_cluster::at(system, options));
-  TROUPE_TRY(cluster->check(empty));
-  return "the cluster";
+  TROUPE_TRY(cluster->check(make, ""));
+  return "the cluster" + cluster->reservations();
 }
 
-// A machine without a format may keep its state on a disk, which a backup would overwrite. So only
-// its kind is looked for.
 absl::StatusOr<std::string> check_host_program(caf::actor_system& system,
                                                const member_options& options,
                                                const std::vector<group_kind>& kinds) {
@@ -224,17 +291,12 @@ absl::StatusOr<std::string> check_host_program(caf::actor_system& system,
     TROUPE_TRY_LET(cluster, running_cluster::at(system, options));
   }
   TROUPE_TRY_LET(const auto groups, cluster ? cluster->list_groups() : groups_in_backup(source));
-  const auto check_group = [&](const std::string& name, const std::string& kind) -> absl::Status {
-    TROUPE_TRY_LET(const auto program, machine_for(name, kind, kinds));
-    if (cluster) return cluster->check(*program, name);
-    return program->format() ? check_backup(backup_file_of(source, name), *program)
-                             : absl::OkStatus();
-  };
   for (const auto& [name, kind] : groups)
-    if (const auto fit = check_group(name, kind); !fit.ok())
+    if (const auto fit = check_group(name, kind, kinds, cluster.get(), source); !fit.ok())
       return absl::Status(fit.code(),
                           absl::StrCat("group ", absl::CHexEscape(name), ": ", fit.message()));
-  return absl::StrCat(groups.size(), groups.size() == 1 ? " group" : " groups");
+  return absl::StrCat(groups.size(), groups.size() == 1 ? " group" : " groups",
+                      cluster ? cluster->reservations() : "");
 }
 
 // The program's actors may run already, so no destructor is called.

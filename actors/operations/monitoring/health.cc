@@ -19,7 +19,7 @@ std::string stall_beyond(const stalls& limits, const stalls& stalled) {
 
 std::string illness(const metrics& m, const stalls& stalled) {
   if (m.life == node_life::starting || m.life == node_life::running)
-    return stall_beyond(unhealthy_after, stalled);
+    return m.hang.empty() ? stall_beyond(unhealthy_after, stalled) : m.hang;
   return absl::StrCat("the node is ", std::string(to_string(m.life)),
                       m.failure_text.empty() ? "" : ": ", m.failure_text);
 }

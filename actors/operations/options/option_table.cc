@@ -123,6 +123,9 @@ std::vector<option> of_snapshots(node_config& config) {
       {"snapshot_after_bytes", &c.snapshot_after_bytes,
        "take a snapshot when the log has grown by this size, or by the size of the last snapshot "
        "if that is more; 0: never for this reason"},
+      {"snapshot_after_replay", &c.snapshot_after_replay,
+       "take a snapshot when a replay of the log would take this long, and longer than the "
+       "snapshot; 0: never for this reason"},
       {"keep_entries", &c.keep_entries,
        "the log keeps this many entries before a snapshot, in whole batches; a restart brings back "
        "the whole segment of up to 64MiB in which they begin"},
@@ -201,6 +204,14 @@ std::vector<option> of_diagnosis(option_values& v) {
       {"skip_entries", &v.skip_entries,
        "log indices, separated by commas, whose commands are not applied; the same on all members; "
        "at a host of groups, each is GROUP:INDEX"},
+      {"accept_replay", &c.accept_replay.value,
+       "start although the replay of entries up to this index gives other results than before",
+       programs},
+      {"longest_command", &c.longest_command,
+       "for how long a handler may run; it counts as hung after twice this time and 10s more",
+       programs},
+      {"stop_snapshot_timeout", &c.stop_snapshot_timeout,
+       "for how long a clean stop waits for a last snapshot; 0: it takes none", programs},
   };
 }
 

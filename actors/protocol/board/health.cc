@@ -28,6 +28,7 @@ std::string write_obstacle(const metrics& m, instant now, const core::timing& ti
   if (!m.members.contains(m.id)) return "the node is no member of a cluster";
   if (!m.leader) return "no leader is known";
   if (is_cut_off(m, now, timing)) return "the node leads, but no write quorum answers it";
+  if (!m.hang.empty()) return m.hang;
   if (!m.state_lost.empty()) return "the node has no state: " + m.state_lost;
   if (!m.machine.halted.empty()) return "the state machine has halted: " + m.machine.halted;
   if (m.short_of_space || (m.disk_full && m.role == node_role::leader)) return no_space_for_writes;

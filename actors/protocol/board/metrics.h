@@ -120,6 +120,9 @@ struct metrics {
   // Tells the cluster from an earlier one at the same addresses, which had the same `cluster`.
   // 0 until the node knows that one is committed.
   core::founding_id founding = {};
+  std::string hang = {};  // names the request in which the machine hangs, if any
+  // Since the start: whether commands or timers have had results, and other ones than at a member.
+  bool has_results = false, results_differ = false;
 
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.

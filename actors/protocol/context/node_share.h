@@ -61,6 +61,11 @@ class node_share {
     if (!load_) return std::chrono::milliseconds(10);
     return std::max<duration>(std::chrono::milliseconds(100), 8 * min_heartbeat_interval());
   }
+  // Between comparisons of results with the other members. A host makes at most 50 in a second.
+  duration comparison_interval() const {
+    const auto replicas = load_ ? static_cast<int64_t>(load_->replicas) : 1;
+    return std::max<duration>(std::chrono::seconds(1), replicas * std::chrono::milliseconds(20));
+  }
   // How many messages of the edge may be in flight. Where other groups keep disk and network busy,
   // several would only make the batches smaller.
   size_t edge_messages() const { return defers_work() ? 1 : 4; }

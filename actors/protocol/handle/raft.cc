@@ -4,7 +4,9 @@
 
 #include "actors/machine.h"
 #include "actors/protocol/edge/ask.h"
+#include "actors/protocol/edge/stopping.h"
 #include "actors/protocol/messages/patience.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
@@ -249,8 +251,10 @@ void raft::stop() { caf::anon_send_exit(p_->server, caf::exit_reason::user_shutd
 bool raft::shutdown(duration patience) {
   const auto until = std::chrono::steady_clock::now() + bounded(patience);
   hand_over(patience / 2);
+  if (!p_->board->ended() && compat::has_threads(*p_->system))
+    take_last_snapshots({this, 1}, patience / 4);
   stop();
-  return p_->exits.await(until - std::chrono::steady_clock::now());
+  return p_->exits.await(exit_timeout({this, 1}, until - std::chrono::steady_clock::now()));
 }
 
 }  // namespace troupe

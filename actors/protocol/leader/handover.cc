@@ -61,6 +61,9 @@ void handover::step() {
     leader_.finish_log();
     watch_();
   }
+  // The successor would run the same request, and hang as well.
+  if (transfer_.is_closed() && relief_.has_unreported_evaluation())
+    return transfer_.postpone(now());
   if (transfer_.try_ask()) ask_successor();
 }
 

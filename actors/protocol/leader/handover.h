@@ -37,7 +37,7 @@ class handover : leader_part {
   // This node must not lead any longer. It steps down, through a transfer if it has a successor.
   void step_down();
 
-  // Call it when a follower has answered.
+  // Call it when a follower has answered, or an evaluation has ended.
   void step();
   // Returns false if the leadership has ended.
   bool on_time(instant at);

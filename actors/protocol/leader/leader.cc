@@ -190,6 +190,7 @@ evaluator::events leader::evaluator_events() {
           .ended =
               [this] {
                 want_seal();
+                handover_.step();
                 evaluator_.advance();
                 if (gathering_.empty()) release_unused_permit();
               }};

@@ -58,6 +58,10 @@ bool leadership_transfer::try_ask() {
          !std::exchange(transfer_->is_asked, true);
 }
 
+void leadership_transfer::postpone(instant now) {
+  if (transfer_) transfer_->deadline = now + node_.config.timing.election_timeout_max;
+}
+
 void leadership_transfer::on_elected(node_id leader) {
   if (transfer_ && successor() == leader)
     std::exchange(transfer_->answer, answer_nobody)({raft_errc::none, leader, {}, ""});

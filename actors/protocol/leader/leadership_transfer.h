@@ -39,6 +39,8 @@ class leadership_transfer {
   // Each returns true when the leader must take that step now.
   bool try_close(instant now);
   bool try_ask();
+  // The time for the successor begins anew.
+  void postpone(instant now);
   // The request failed, or was declined.
   void ask_again(node_id to) {
     if (successor() == to) transfer_->is_asked = false;

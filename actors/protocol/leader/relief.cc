@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/core/suspect_table.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -23,6 +24,12 @@ raft_errc relief::why_no_space() const {
 log_index relief::purged_without_state() const {
   if (!state_.missing || state_.because != machine_state::cause::lost) return {};
   return purged_;
+}
+
+// Only the handlers of a machine with a format are reported.
+bool relief::has_unreported_evaluation() const {
+  const auto& e = evaluations_.running();
+  return e && node().format && now() < e->began + core::suspect_table::report_interval;
 }
 
 void relief::on_machine_state(const machine_state& m) {
@@ -54,8 +61,7 @@ node_id relief::find_successor(bool is_transferring) {
 // If it is, the followers need an entry to show that their machines are not.
 bool relief::is_machine_stalled() {
   // The next leader would take as long for it.
-  const auto longest_evaluation = std::chrono::seconds(10) + 2 * node().config.longest_command;
-  if (const auto& e = evaluations_.running(); e && now() < e->began + longest_evaluation)
+  if (const auto& e = evaluations_.running(); e && now() < e->began + hang_timeout(node().config))
     return false;
   if (machine_.look(node().facts->machine.applied, now()))
     self_->request(options_.machine, caf::infinite, hash_log{})

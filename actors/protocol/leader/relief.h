@@ -33,6 +33,9 @@ class relief : leader_part {
   // As in core::transfer_request.
   log_index purged_without_state() const;
 
+  // Whether an evaluation runs that may hang, and of which the other members cannot know yet.
+  bool has_unreported_evaluation() const;
+
   void on_disk_changed() { begin_anew(); }
   void on_machine_state(const machine_state& m);
   void on_purged(log_index upto) { purged_ = std::max(purged_, upto); }

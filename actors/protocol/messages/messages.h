@@ -226,6 +226,8 @@ struct backup_request {
   snapshot_name of;  // empty: the newest; one that was replaced can be read to its end
   uint64_t offset = 0;
   group_id group = {};
+  // Asks for whole batches of the log from this entry on instead. Not before release 0.6.0.
+  log_index log_from = {};
 };
 // Without bytes, the snapshot ends here. The answer is not_allowed when there is no such snapshot.
 struct backup_reply {
@@ -283,9 +285,11 @@ struct query {
 struct hash_log {
   log_index index;
   group_id group = {};
+  std::optional<log_index> results_after = {};  // asks for the marks of the results instead
 };
 struct log_hash {
-  std::optional<uint64_t> hash;  // none: the entry is not applied, or was purged
+  std::optional<uint64_t> hash;                 // none: the entry is not applied, or was purged
+  std::vector<core::result_mark> results = {};  // none: a release before 0.6.0
 };
 // Internal to state_machine: compute more of a digest.
 struct digest_more {};
@@ -493,6 +497,9 @@ struct admin_reply {
 struct status_request {
   node_id of;  // a member that the node asks in its turn; 0: the node itself
   group_id group = {};
+  // A warning from a member of that cluster. A release before 0.6.0 ignores it.
+  std::optional<core::suspect> suspect = {};
+  uint64_t cluster = 0;
 };
 struct status {
   struct peer {

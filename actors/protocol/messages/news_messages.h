@@ -2,8 +2,12 @@
 // change. Facts that change with each batch are in context/shared_facts.h instead.
 #pragma once
 
+#include <memory>
+#include <string>
+
 #include "../../../proto/ids.h"
 #include "../../../proto/machine_entries.h"
+#include "../../core/machine_reports.h"
 #include "../../core/space_policy.h"
 
 namespace troupe {
@@ -26,8 +30,18 @@ struct machine_news {
   machine_version version;
   instant checked;            // when the machine last applied a request for a digest, or started
   log_index unreadable = {};  // as wrapper_hooks::unreadable_up_to
+  // The machine has applied the entries between these itself, and the last one had results. They
+  // change at most once in node_share::comparison_interval().
+  log_index results_after = {}, results_up_to = {};
 
   bool operator==(const machine_news&) const = default;
+};
+
+// From the activity_watch of a machine to its server, and from each other server to its machine.
+struct handler_news {
+  core::suspect request;
+  std::string hang = {};            // for people; empty: the machine does not hang
+  std::shared_ptr<void> hold = {};  // after a crash, the process ends with it
 };
 
 // From the server to the state machine.

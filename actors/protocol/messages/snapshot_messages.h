@@ -96,6 +96,7 @@ struct machine_state {
     lost,         // neither this node's snapshot nor its log has the state any more
     unsupported,  // the program lacks the machine version
     diverged,
+    hung,  // in a request; the server shows this in the machine's place
   };
   bool missing = false;  // it has no state that it can use
   std::string why;

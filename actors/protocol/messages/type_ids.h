@@ -60,7 +60,9 @@ using message_types = compat::type_list<
     struct watch_news, struct disk_news, struct snapshot_news, struct machine_news,
     struct server_news, struct purge_news,
     // hosts of groups
-    struct permit_granted>;
+    struct permit_granted,
+    // state machine
+    struct handler_news>;
 // clang-format on
 
 }  // namespace troupe

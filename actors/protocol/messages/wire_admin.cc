@@ -245,10 +245,23 @@ bool decode(received, done&) {
 void put(const status_request& m, proto::StatusRequest* out) {
   out->set_of(m.of.value);
   out->set_group(m.group.value);
+  out->set_cluster(m.cluster);
+  if (!m.suspect) return;
+  auto& suspect = *out->mutable_suspect();
+  suspect.set_at(m.suspect->at.value);
+  suspect.set_fingerprint(m.suspect->fingerprint);
+  suspect.set_request(m.suspect->request.value);
+  suspect.set_state(static_cast<uint32_t>(m.suspect->is));
 }
 
 status_request get(const proto::StatusRequest& in) {
-  return {node_id(in.of()), group_id(in.group())};
+  using state = core::suspect::state;
+  status_request m{node_id(in.of()), group_id(in.group()), {}, in.cluster()};
+  if (const auto& s = in.suspect();
+      in.has_suspect() && s.state() <= static_cast<uint32_t>(state::harmful))
+    m.suspect = {node_id(s.at()), s.fingerprint(), request_id(s.request()),
+                 static_cast<state>(s.state())};
+  return m;
 }
 
 TROUPE_HEADER_ONLY(status_request, proto::StatusRequest)
@@ -256,20 +269,32 @@ TROUPE_HEADER_ONLY(status_request, proto::StatusRequest)
 void put(const hash_log& m, proto::HashLogRequest* out) {
   out->set_index(m.index.value);
   out->set_group(m.group.value);
+  if (m.results_after) out->set_results_after(m.results_after->value);
 }
 
 hash_log get(const proto::HashLogRequest& in) {
-  return {log_index(in.index()), group_id(in.group())};
+  return {log_index(in.index()), group_id(in.group()),
+          in.has_results_after() ? std::optional(log_index(in.results_after())) : std::nullopt};
 }
 
 TROUPE_HEADER_ONLY(hash_log, proto::HashLogRequest)
 
 void put(const log_hash& m, proto::HashLogReply* out) {
   if (m.hash) out->set_hash(*m.hash);
+  for (const auto& mark : m.results) {
+    auto& added = *out->add_results();
+    added.set_at(mark.at.value);
+    added.set_batch(mark.batch);
+    added.set_sum(mark.sum);
+    added.set_series(mark.series);
+  }
 }
 
 log_hash get(const proto::HashLogReply& in) {
-  return {in.has_hash() ? std::optional(in.hash()) : std::nullopt};
+  log_hash m{in.has_hash() ? std::optional(in.hash()) : std::nullopt};
+  for (const auto& mark : in.results())
+    m.results.push_back({log_index(mark.at()), mark.batch(), mark.sum(), mark.series()});
+  return m;
 }
 
 TROUPE_HEADER_ONLY(log_hash, proto::HashLogReply)

@@ -81,13 +81,14 @@ std::optional<core::snapshot_reply> get(const proto::SnapshotReply& in) {
 TROUPE_HEADER_ONLY(core::snapshot_reply, proto::SnapshotReply)
 
 void put(const backup_request& m, proto::BackupRequest* out) {
+  out->set_log_from(m.log_from.value);
   put(m.of, out->mutable_of());
   out->set_offset(m.offset);
   out->set_group(m.group.value);
 }
 
 backup_request get(const proto::BackupRequest& in) {
-  return {get(in.of()), in.offset(), group_id(in.group())};
+  return {get(in.of()), in.offset(), group_id(in.group()), log_index(in.log_from())};
 }
 
 TROUPE_HEADER_ONLY(backup_request, proto::BackupRequest)

@@ -48,6 +48,7 @@ void digest_checker::compare_digests() {
   if (verdict.disputed && awaited_.empty())
     TROUPE_EVENT(error) << "the members' states differ at entry " << at_
                         << ", and none has a majority";
+  if (verdict.majority.size() == members().nodes().size()) on_equal_();
   for (const auto id : verdict.minority) {
     if (!reported_as_diverged_.insert(id).second) continue;
     auto why = absl::StrCat("node ", id.value, " has diverged: its state at entry ", at_.value,

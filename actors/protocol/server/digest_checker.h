@@ -4,6 +4,7 @@
 // Part of the server actor.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 
@@ -15,8 +16,10 @@ namespace troupe {
 
 class digest_checker : server_part {
  public:
-  digest_checker(const server_part& base, const state_machine_actor& machine)
-      : server_part(base), machine_(machine) {}
+  // `on_equal` is called when all members have given the same digest.
+  digest_checker(const server_part& base, const state_machine_actor& machine,
+                 std::function<void()> on_equal)
+      : server_part(base), machine_(machine), on_equal_(std::move(on_equal)) {}
 
   // Starts a comparison with this digest, and abandons the one that is in progress.
   void begin(const digested& own);
@@ -28,6 +31,7 @@ class digest_checker : server_part {
   void compare_digests();
 
   const state_machine_actor& machine_;
+  const std::function<void()> on_equal_;
   log_index at_;
   std::set<node_id> awaited_;  // members that may still give a digest for `at_`
   std::set<node_id> reported_as_diverged_;

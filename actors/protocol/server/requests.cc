@@ -20,6 +20,8 @@ caf::result<outcome> server::forward(Request& m) {
 template caf::result<outcome> server::forward(propose& m);
 
 caf::result<outcome> server::on_read(read& m) {
+  // The leader's answer is as good as this node's own, which would never come.
+  if (suspects_.hangs()) return forward(m);
   if (m.mode == read_mode::stale) return router_.read_stale(m);
   if (m.mode != read_mode::follower || leader_) return forward(m);
   if (sleep_) sleep_->on_client_request();
@@ -41,6 +43,19 @@ caf::result<fetch_reply> server::on_fetch_request(const fetch_request& m) {
           },
           [promise](caf::error& e) mutable { promise.deliver(std::move(e)); });
   return promise;
+}
+
+caf::result<backup_reply> server::read_log_for_backup(log_index from) {
+  const auto to = route::of_current(self_, raft_errc::purged);
+  self_->request(node().store, caf::infinite, read_log{from, log_repairer::piece})
+      .then(
+          [this, to](const log_slice& s) {
+            backup_reply reply;
+            for (const auto& b : s.batches) reply.bytes += b->bytes();
+            to.deliver(self_, std::move(reply));
+          },
+          [](const caf::error&) { /* the route answers */ });
+  return caf::delegated<backup_reply>{};
 }
 
 // -- what the node shows --------------------------------------------------------------------------
@@ -85,6 +100,8 @@ void server::publish() {
 }
 
 caf::result<status> server::on_status_request(const status_request& m) {
+  if (m.suspect && m.cluster == voter_.cluster())
+    self_->send(options_.machine, handler_news{*m.suspect});
   if (m.of && m.of != node().id) {
     const auto peer = peers_.find(m.of);
     if (!peer) return make_error(raft_errc::invalid);

@@ -37,7 +37,9 @@ server::server(handle::pointer self, options o)
       founder_(part(), [this] { refresh_then([this] { settle(); }); }),
       log_repairer_(part(), [this](const log_state& s) { refresh(s), settle(); }),
       state_repairer_(part(), leader_, std::bind_front(&server::install_fetched, this)),
-      checker_(part(), options_.machine),
+      checker_(part(), options_.machine, [this] { results_.on_equal_states(); }),
+      results_(part(), options_.machine),
+      suspects_(part(), std::bind_front(&server::on_machine_state, this)),
       guard_(part(), options_.seed),
       whereabouts_(part(), [this](const status& s) { return !leader_ && !guard_.on_status(s); }),
       router_(part(), leader_, options_.machine,
@@ -171,6 +173,7 @@ void server::on_disk_news(const core::disk_space& space) {
 void server::on_machine_news(const machine_news& m) {
   if (m.unreadable > machine_news_.unreadable) compactor_.drop_unreadable(m.unreadable);
   machine_news_ = m;
+  results_.on_news(m);
   if (leader_) self_->send(leader_.actor(), m);
 }
 
@@ -281,6 +284,8 @@ void server::on_tick(const tick& t) {
   log_repairer_.on_tick(t);
   state_repairer_.on_tick(t);
   checker_.on_tick(t);
+  results_.on_tick(t);
+  suspects_.on_tick(t);
   if (guard_.on_tick(t, static_cast<bool>(leader_))) {
     settle();
     if (sleep_ && !known_leader() && campaigns_by_itself()) sleep_->await_permission();
@@ -306,10 +311,12 @@ auto server::for_own_group(caf::result<Reply> (server::*handler)(Request&)) {
 
 // Other nodes know only the server.
 caf::result<log_hash> server::on_hash_log(const hash_log& m) {
+  if (m.results_after) return results_.on_question(m);
   return self_->delegate(options_.machine, m);
 }
 
 caf::result<backup_reply> server::on_backup_request(const backup_request& m) {
+  if (m.log_from) return read_log_for_backup(m.log_from);
   if (!node().sink) return make_error(raft_errc::not_allowed);
   return self_->delegate(node().sink, m);
 }
@@ -345,7 +352,8 @@ server_actor::behavior_type server::behavior() {
       [this](const disk_news& m) { on_disk_news(m.space); },
       [this](const machine_news& m) { on_machine_news(m); },
       [this](const make_room&) { compactor_.free_space(); },
-      [this](const machine_state& m) { on_machine_state(m); },
+      [this](const machine_state& m) { suspects_.on_machine_state(), on_machine_state(m); },
+      [this](const handler_news& m) { suspects_.on_news(m); },
       [this](const digested& m) { checker_.begin(m); },
       [this](const tick& t) { on_tick(t); },
   };

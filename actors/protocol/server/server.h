@@ -28,8 +28,10 @@
 #include "actors/protocol/server/machine_feed.h"
 #include "actors/protocol/server/own_leader.h"
 #include "actors/protocol/server/request_router.h"
+#include "actors/protocol/server/result_comparer.h"
 #include "actors/protocol/server/server_part.h"
 #include "actors/protocol/server/state_repairer.h"
+#include "actors/protocol/server/suspect_reporter.h"
 #include "actors/protocol/server/whereabouts.h"
 #include "caf/typed_event_based_actor.hpp"
 
@@ -149,6 +151,7 @@ class server {
   caf::result<outcome> forward(Request& m);
   caf::result<outcome> on_read(read& m);
   caf::result<backup_reply> on_backup_request(const backup_request& m);
+  caf::result<backup_reply> read_log_for_backup(log_index from);
   caf::result<log_hash> on_hash_log(const hash_log& m);
   caf::result<fetch_reply> on_fetch_request(const fetch_request& m);
   caf::result<done> on_initialize(const initialize& m);
@@ -197,6 +200,8 @@ class server {
   log_repairer log_repairer_;
   state_repairer state_repairer_;
   digest_checker checker_;
+  result_comparer results_;
+  suspect_reporter suspects_;
   directory_guard guard_;
   whereabouts whereabouts_;
   std::optional<follower_sleep> sleep_;  // only on a host

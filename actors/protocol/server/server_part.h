@@ -2,6 +2,7 @@
 // memberships and its peers. The server owns all of these, and outlives its parts.
 #pragma once
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/core/acceptor.h"
@@ -25,8 +26,9 @@ class server_part {
 
   // For a question that is repeated anyway, so nothing happens when no answer comes.
   template <class Request, class Handler>
-  void ask_peer(const peer_actor& peer, Request question, Handler on_answer) {
-    self_->request(peer, timing().rpc_timeout(), std::move(question))
+  void ask_peer(const peer_actor& peer, Request question, Handler on_answer,
+                duration min_timeout = {}) {
+    self_->request(peer, std::max(timing().rpc_timeout(), min_timeout), std::move(question))
         .then(std::move(on_answer), [](const caf::error&) {});
   }
 

@@ -53,6 +53,8 @@ admin_reply state_repairer::on_rebuild_order() {
     return refuse("this node has no snapshots; restart it with an empty state machine");
   if (state_.because == machine_state::cause::lost)
     return refuse("its state machine has not halted");
+  if (state_.because == machine_state::cause::hung)
+    return refuse("its state machine hangs; restart it");
   ordered_at_ = std::max(voter_.cluster_committed(), node_.facts->leader.committed.load());
   if (!std::exchange(wanted_, true)) write_then_fetch();
   return {};

@@ -48,9 +48,40 @@ absl::Status check_machine(const node_options& o, const log_beginning& found) {
                    ", but the log is empty: they belong to different nodes, or the log is lost"));
 }
 
+// All that has a mark was applied before. It counts as committed, so the node replays it before it
+// answers anything. A node that has diverged is meant to get other results.
+recorder open_recorder(const node_options& o, log_beginning& found) {
+  if (!o.snapshots) return {};
+  recorder opened(*o.snapshots);
+  if (!found.diverged.empty()) opened.access().marks.erase_after({});
+  found.committed = std::max(found.committed, opened.match_with(*o.storage));
+  return opened;
+}
+
 uint64_t hash_of_format(const command_format* format) {
   if (format == nullptr) return 0;
   return digest_of(format->description())->next().value_or(state_digest()).value | 1;
+}
+
+// Without its actors.
+node_context context_of(caf::actor_system& system, const node_options& options,
+                        const log_beginning& beginning) {
+  const bool blocks = options.storage_blocks;
+  const node_config& config = options;
+  node_context shared{.id = options.id, .config = config, .storage_blocks = blocks};
+  shared.address = options.address;
+  shared.genesis_is_complete = options.genesis_is_complete;
+  shared.clock = options.clock.value_or(wall_clock(system.clock().now()));
+  shared.format = options.machine->format();
+  shared.versions = {options.machine->supported_versions(), !config.auto_upgrade,
+                     hash_of_format(shared.format.get())};
+  shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
+  shared.board->post(
+      [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning.committed; });
+  shared.board->measured().checked = system.clock().now();
+  if (const auto make = options.replica.make_policy)
+    shared.policy = make(options.replica, options.id, shared.board);
+  return shared;
 }
 
 // Each write wakes the log store. CAF wakes a detached actor while it holds that actor's mutex, so
@@ -88,25 +119,14 @@ absl::Status check(const node_options& o) {
 absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options) {
   TROUPE_TRY(check(options));
   TROUPE_TRY(options.storage->refusal());
-  TROUPE_TRY_LET(const auto beginning, find_beginning(*options.storage, options.snapshots.get()));
+  TROUPE_TRY_LET(auto beginning, find_beginning(*options.storage, options.snapshots.get()));
   if (beginning.newest)
     TROUPE_TRY(check_supported(cluster_version_in(beginning.newest->membership)));
   TROUPE_TRY(check_machine(options, beginning));
-  const bool blocks = options.storage_blocks;
+  if (compat::has_threads(system)) catch_crashes();
+  const auto recorded = open_recorder(options, beginning);
   const node_config& config = options;
-  node_context shared{.id = options.id, .config = config, .storage_blocks = blocks};
-  shared.address = options.address;
-  shared.genesis_is_complete = options.genesis_is_complete;
-  shared.clock = options.clock.value_or(wall_clock(system.clock().now()));
-  shared.format = options.machine->format();
-  shared.versions = {options.machine->supported_versions(), !config.auto_upgrade,
-                     hash_of_format(shared.format.get())};
-  shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
-  shared.board->post(
-      [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning.committed; });
-  shared.board->measured().checked = system.clock().now();
-  if (const auto make = options.replica.make_policy)
-    shared.policy = make(options.replica, options.id, shared.board);
+  auto shared = context_of(system, options, beginning);
   const auto policy = shared.policy;
   shared.store = spawn_at<log_store>(
       system, for_log_store(system, shared),
@@ -116,7 +136,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
                                           {options.snapshots, shared.board, config.scrub, policy});
   const auto node = share(std::move(shared));
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
-                                               {node, options.machine, beginning});
+                                               {node, options.machine, beginning, recorded});
   const auto seed = options.seed != 0 ? options.seed : std::random_device{}();
   const auto server =
       system.spawn(as_actor<troupe::server>,

@@ -54,6 +54,10 @@ absl::Status check(const node_config& config) {
   if (config.scrub > MiB(1024)) return bad_setting("scrub", "must be at most 1 GiB");
   if (config.longest_command < duration() || config.longest_command > std::chrono::hours(24))
     return bad_setting("longest_command", "must be from 0 to 24h");
+  if (config.stop_snapshot_timeout < duration())
+    return bad_setting("stop_snapshot_timeout", "must not be negative");
+  if (config.compaction.snapshot_after_replay < duration())
+    return bad_setting("snapshot_after_replay", "must not be negative");
   if (config.check_interval != duration() &&
       config.check_interval < config.timing.heartbeat_interval)
     return bad_setting("check_interval", "must be 0, or at least heartbeat_interval");

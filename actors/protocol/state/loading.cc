@@ -2,6 +2,8 @@
 #include "actors/protocol/messages/placement.h"
 #include "actors/protocol/messages/tell.h"
 #include "actors/protocol/state/state_machine.h"
+#include "actors/runtime/compat/system.h"
+#include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
@@ -10,6 +12,17 @@ namespace troupe {
 machine_state state_machine::on_watch_machine() {
   watcher_ = self_->current_sender();
   tell(self_, watcher_, news_);
+  if (interrupted_) tell(self_, watcher_, handler_news{*interrupted_});
+  if (!compat::has_threads(self_->home_system())) return shown_;
+  const auto& node = *options_.node;
+  const auto tell_server = [to = caf::actor_cast<caf::actor>(watcher_)](handler_news m) {
+    caf::anon_send(to, std::move(m));
+  };
+  watch_
+      .emplace(activity_,
+               activity_watch::options{node.id, node.board->group_name(), hang_timeout(node.config),
+                                       options_.hosted->blocks(), tell_server})
+      .start(self_->home_system());
   return shown_;
 }
 
@@ -131,6 +144,7 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
   committed_ = std::max(committed_, applied_);
   snapshots_.begin_behind(snapshot, size);
   membership_told_.reset();
+  begin_results_at(snapshot.last);
   if (guarded([&] { rules_.restore(snapshot.version); }) && applied_ >= stored_) tell_membership();
   TROUPE_EVENT(info) << "the state machine is restored from the snapshot up to "
                      << snapshot.last.last << (applied_ >= held_ ? "" : ", and has later entries");

@@ -2,10 +2,13 @@
 #pragma once
 
 #include <algorithm>
+#include <mutex>
 #include <string>
 
 #include "actors/machine.h"
 #include "actors/node_config.h"
+#include "actors/protocol/recorder/machine_activity.h"
+#include "actors/protocol/recorder/result_hasher.h"
 #include "proto/batch.h"
 #include "proto/trace.h"
 
@@ -17,7 +20,7 @@ class machine_rules {
  public:
   // Both outlive this object.
   machine_rules(machine& of, const node_config& config)
-      : machine_(&of), config_(&config), supported_(of.supported_versions()) {}
+      : machine_(&of), config_(&config), supported_(of.supported_versions()), results_(of) {}
 
   machine_version version() const { return version_; }
   // False in a new log, until it has switched to the oldest version of the machine.
@@ -60,8 +63,9 @@ class machine_rules {
   // The result of a skipped entry is empty.
   void apply(log_index first, frames_view commands, frames& results) {
     const auto& skipped = config_->skip_entries;
-    if (!config_->log_each_entry && skipped.lower_bound(first) == skipped.end())
-      return machine_->apply(first, commands, results);
+    const bool is_doubted = first <= doubted_.last && first + commands.size() > doubted_.first;
+    if (!config_->log_each_entry && !is_doubted && skipped.lower_bound(first) == skipped.end())
+      return apply_together(first, commands, results);
     for (; !commands.empty(); first = first.next()) {
       const auto one = take_front(commands, 1);
       if (skipped.contains(first)) {
@@ -70,12 +74,32 @@ class machine_rules {
         results.add({});
         continue;
       }
-      if (config_->log_each_entry) TROUPE_EVENT(warn) << "applying entry " << first;
-      machine_->apply(first, one, results);
+      if (config_->log_each_entry)
+        apply_logged(first, one, results);
+      else
+        apply_together(first, one, results);
     }
   }
+  // The last process has ended in these entries. They are applied one by one, so that another
+  // failure names the entry.
+  void doubt(const core::entry_range& entries) { doubted_ = entries; }
+  // Call it after each batch.
+  uint64_t take_checksum() { return results_.take(); }
 
  private:
+  void apply_together(log_index first, frames_view commands, frames& results) {
+    machine_activity::on_entries(first, first + (commands.size() - 1));
+    results_.apply(first, commands, results);
+  }
+  // No activity records the replay of a seed. So the groups of a process take turns there, and the
+  // last line before a crash names its cause.
+  void apply_logged(log_index at, frames_view command, frames& results) {
+    static std::mutex turn;
+    std::unique_lock lock(turn, std::defer_lock);
+    if (machine_activity::current() == nullptr) lock.lock();
+    TROUPE_EVENT(warn) << "applying entry " << at;
+    apply_together(at, command, results);
+  }
   void set(machine_version v) {
     version_ = v;
     if (supported()) machine_->set_version(v);
@@ -84,6 +108,8 @@ class machine_rules {
   machine* machine_;
   const node_config* config_;
   version_range supported_;
+  result_hasher results_;
+  core::entry_range doubted_;
   machine_version version_;
   bool has_state_ = false;
 };

@@ -30,8 +30,9 @@ class state_in_file final : public snapshot_source {
   absl::FunctionRef<absl::Status()> go_on_;
 };
 
-// Applies the entries of `b` that follow `applied`. Nobody waits for their results, so few are kept
-// at a time.
+}  // namespace
+
+// Nobody waits for the results, so few are kept at a time.
 absl::Status replay_batch(const batch& b, log_index applied, machine& to, machine_rules& rules) {
   constexpr uint32_t most_results = 256;
   if (b.time() && b.first_index() > applied) to.set_time(b.time());
@@ -56,8 +57,6 @@ absl::Status replay_batch(const batch& b, log_index applied, machine& to, machin
   }
   return absl::OkStatus();
 }
-
-}  // namespace
 
 bool has_state(const storage::snapshot_meta& snapshot) { return end_of_state(snapshot).value != 0; }
 

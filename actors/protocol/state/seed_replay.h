@@ -16,6 +16,8 @@ bool has_state(const storage::snapshot_meta& snapshot);
 // `go_on` is called for each block and batch, and its error ends the function.
 absl::Status load_state(storage::snapshot_reader& from, machine& to, machine_rules& rules,
                         absl::FunctionRef<absl::Status()> go_on);
+// Applies the entries of `b` that follow `applied`.
+absl::Status replay_batch(const batch& b, log_index applied, machine& to, machine_rules& rules);
 // `to` has loaded the state of the seed, if there is one. Commands get the indices and times that
 // they had in the old cluster.
 absl::Status replay_seed(storage::snapshot_reader& seed, machine& to, machine_rules& rules,

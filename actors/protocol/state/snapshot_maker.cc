@@ -6,8 +6,12 @@
 namespace troupe {
 
 snapshot_maker::snapshot_maker(self_ptr self, context_ptr node, machine& of,
-                               std::function<bool()> ready)
-    : self_(self), node_(std::move(node)), machine_(of), ready_(std::move(ready)) {}
+                               std::function<bool()> ready, std::function<void()> on_begin)
+    : self_(self),
+      node_(std::move(node)),
+      machine_(of),
+      ready_(std::move(ready)),
+      on_begin_(std::move(on_begin)) {}
 
 // -- the log --------------------------------------------------------------------------------------
 
@@ -99,6 +103,7 @@ raft_errc snapshot_maker::begin() {
     make_later();
     return raft_errc::busy;
   }
+  on_begin_();
   before_ = since_;
   since_ = {0, byte_count(0), before_.size};
   // One bad sector in a linked file takes the state and its snapshot. Only another member could
@@ -131,6 +136,7 @@ void snapshot_maker::on_end(raft_errc how) {
   } else {
     make_later();
     since_.entries += before_.entries;
+    since_.replay += before_.replay;
     since_.bytes += before_.bytes.value;
   }
   answer(how);

@@ -24,10 +24,12 @@ class snapshot_maker {
   using self_ptr = state_machine_actor::pointer;
 
   // `ready`: whether the machine has its state, and exactly that of the last entry that was noted.
-  snapshot_maker(self_ptr self, context_ptr node, machine& of, std::function<bool()> ready);
+  snapshot_maker(self_ptr self, context_ptr node, machine& of, std::function<bool()> ready,
+                 std::function<void()> on_begin);
 
   // The machine has applied this batch.
   void note(const batch& b);
+  void note_apply_time(duration time) { since_.replay += time; }
   // The machine now has the state of this snapshot, which has `size` bytes.
   void begin_behind(const storage::snapshot_meta& snapshot, byte_count size);
 
@@ -62,6 +64,7 @@ class snapshot_maker {
   context_ptr node_;
   machine& machine_;
   std::function<bool()> ready_;
+  std::function<void()> on_begin_;
   storage::snapshot_meta now_;  // the metadata of a snapshot that begins now
   server_news server_;
   log_index purged_;

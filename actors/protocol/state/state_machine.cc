@@ -37,10 +37,26 @@ state_machine::state_machine(handle::pointer self, options o)
       held_(options_.hosted->applied()),
       stored_(options_.hosted->applied_inside()),
       rules_(*options_.hosted, options_.node->config),
+      activity_(options_.recorder, options_.node->format, [self] { return self->clock().now(); }),
+      results_(options_.recorder, options_.recorder.access().marks.sorted(), activity_,
+               options_.node->config),
       digests_(self, *options_.node->board, [this](const digest_report& r) { on_digest(r); }),
-      snapshots_(self, options_.node, *options_.hosted, [this] {
-        return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy();
-      }) {
+      snapshots_(
+          self, options_.node, *options_.hosted,
+          [this] {
+            return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy() &&
+                   !results_.is_replaying();
+          },
+          [this] { results_.mark_snapshot(snapshots_.newest()); }) {
+  const auto unfinished = activity_.take_interrupted(options_.node->id);
+  rules_.doubt(unfinished.entries);
+  // The failure of a machine that blocks may be that of this node's disk.
+  if (!options_.hosted->blocks()) interrupted_ = unfinished.request;
+  if (interrupted_) activity_.hear(*interrupted_);
+  if (const auto why = results_.why_tainted(stored_); !why.empty()) {
+    refuse_program(why);
+    return;
+  }
   const auto& [newest, damaged, lost, diverged, last, committed] = options_.beginning;
   // A machine that begins empty, with the whole log, has nothing of the wrong state.
   if (!diverged.empty() && (stored_ || !lost.empty())) {
@@ -95,7 +111,8 @@ void state_machine::advance() {
   if (!usable()) return;
   commits_.on_applied(snapshots_.position().last.last);
   want_answers();
-  subscribers_.serve(applied_);
+  if (!results_.is_replaying()) subscribers_.serve(applied_);
+  if (watch_) snapshots_.note_apply_time(watch_->take_apply_time());
   snapshots_.make_if_due();
   if (applied_ < committed_) read_gap();
 }
@@ -113,12 +130,17 @@ void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
   options_.node->facts->machine.last_applied.store(snapshots_.position().last.last);
   const auto unreadable = usable() ? options_.hosted->unreadable_up_to() : log_index();
-  const bool may_purge = unreadable && unreadable <= snapshots_.newest();
-  tell_news({rules_.version(), news_.checked, may_purge ? unreadable : news_.unreadable});
+  auto news = news_;
+  news.version = rules_.version();
+  if (unreadable && unreadable <= snapshots_.newest()) news.unreadable = unreadable;
+  if (!results_news_.armed())
+    news.results_after = results_after_, news.results_up_to = results_up_to_;
+  tell_news(news);
   options_.node->board->post([&](metrics& m) {
     m.applied = applied_;
     m.last_applied = snapshots_.position().last.last;
     m.machine.version = rules_.version();
+    m.has_results = static_cast<bool>(results_up_to_);
     m.totals.batches = done_.batches, m.totals.commands = done_.commands;
     m.usage.writes = done_.writes, m.usage.reads = done_.reads;
     m.usage.keys = counted ? std::optional(counted->keys) : std::nullopt;
@@ -135,13 +157,14 @@ void state_machine::apply_one(apply_queue::item next) {
   if (const auto why = rules_.obstacle(b, b.last_index() <= stored_); !why.empty())
     return halt(machine_state::cause::unsupported,
                 "entry " + std::to_string(b.first_index().value) + " " + why);
+  const machine_activity::scope working(activity_, machine_work::before_entry, b.first_index());
   std::vector<span_ptr> spans;
   if (const auto* t = options_.node->board->tracing())
     t->begin_each("raft.apply", {&next.what, 1}, spans);
   if (b.last_index() > stored_ && !tell_membership()) return;
   const bool done =
       b.last_index() > held_ ? apply_new(b, next.claims) : guarded([&] { rules_.follow(b, true); });
-  if (!done) return;
+  if (!done || !record_results(b)) return;
   finish(spans);
   for (auto& c : next.claims) finish(c.span);
   applied_ = b.last_index();
@@ -154,6 +177,33 @@ void state_machine::apply_one(apply_queue::item next) {
     snapshots_.want_another();
   ++done_.batches;
   if (asks_for_digest(b)) begin_digest();
+}
+
+// Returns false if the node ends. A machine gives no results for what it has on its own disk.
+bool state_machine::record_results(const batch& b) {
+  if (b.first_index() <= stored_) {
+    if (b.last_index() >= stored_) begin_results_at(b.tail());
+    return !failed_;
+  }
+  uint64_t checksum = 0;
+  if (!guarded([&] { checksum = rules_.take_checksum(); })) return false;
+  if (const auto difference = results_.add(b.tail(), checksum)) {
+    if (!difference->is_accepted) return refuse_program(difference->text), false;
+    TROUPE_EVENT(warn) << difference->text;
+    snapshots_.want_another();
+  }
+  if (checksum == 0) return true;
+  results_up_to_ = b.last_index();
+  if (!results_news_.armed())
+    results_news_.set(self_,
+                      self_->clock().now() + options_.node->policy->share.comparison_interval());
+  return true;
+}
+
+void state_machine::begin_results_at(const log_tail& end) {
+  guarded([this] { rules_.take_checksum(); });
+  results_.jump_to(end);
+  results_after_ = end.last.index;
 }
 
 // A state on the machine's own disk is not told the memberships that it is past.
@@ -177,7 +227,9 @@ bool state_machine::tell_membership() {
 void state_machine::begin_digest() {
   const auto now = self_->clock().now();
   options_.node->board->measured().checked = now;
-  tell_news({news_.version, now, news_.unreadable});
+  auto news = news_;
+  news.checked = now;
+  tell_news(news);
   if (digests_.busy() || waiting_.asks_for_digest()) return;
   const bool can = applied_ >= stored_ && applied_ > options_.beginning.last && !snapshots_.busy();
   digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
@@ -301,6 +353,10 @@ bool state_machine::guarded(Call call, uint32_t wanted, const frames& results) {
 }
 
 void state_machine::fail(const std::string& why) {
+  if (machine_activity::current() != nullptr) {
+    TROUPE_EVENT(error) << "the state machine has failed in " << activity_.text();
+    activity_.on_failure();
+  }
   TROUPE_EVENT(error) << "state machine failed; exiting: " << why;
   failed_ = true;
   options_.node->board->fail(raft_errc::machine_failed, why);
@@ -331,6 +387,7 @@ void state_machine::serve_visits() {
   if (visits_.empty() || replays) return;
   for (const auto& [m, to] : std::exchange(visits_, {})) {
     if (!usable() || applied_ < version_known_from()) continue;
+    const machine_activity::scope working(activity_, machine_work::visit, applied_);
     m.what(*options_.hosted);
     to.deliver(self_, done{});
   }
@@ -355,6 +412,7 @@ void state_machine::on_tick(const tick& t) {
   if (exit_.on_tick(self_, t)) return fail(shown_.why);
   subscribers_.on_tick(t);
   commits_.on_tick(t);
+  if (results_news_.on_tick(self_, t)) publish();
   if (!expiry_.on_tick(self_, t)) return;
   for (const query& q : queries_.take_expired(self_->clock().now()))
     refuse(q, q.index <= applied_ ? raft_errc::busy : raft_errc::not_leader);
@@ -389,12 +447,13 @@ void state_machine::answer(const query& q) {
   frames& results = answer.results;
   const auto* t = options_.node->board->tracing();
   auto span = t != nullptr && q.span ? t->begin("raft.query", q.span->context()) : nullptr;
+  const machine_activity::scope working(activity_, machine_work::read, applied_);
   options_.hosted->set_clock(clock_.at(self_->clock().now()));
   for (const auto question : q.queries) {
     const auto count = results.size();
     const auto bytes = results.bytes().size();
-    if (!guarded([&] { options_.hosted->query(question, results); }, count + 1, results)) {
-      answer = {q.id, raft_errc::machine_failed, {}, {}, {}};
+    if (const auto code = answer_one(question, q.id, results); code != raft_errc::none) {
+      answer = {q.id, code, {}, {}, {}};
       break;
     }
     if (results.bytes().size() > q.most.value) {
@@ -407,6 +466,21 @@ void state_machine::answer(const query& q) {
   q.to.deliver(self_, std::move(answer));
 }
 
+// An error is the answer to the whole read.
+raft_errc state_machine::answer_one(std::string_view question, request_id id, frames& results) {
+  const machine_activity::request running(question, 0, id);
+  if (running.must_wait()) return raft_errc::busy;
+  std::string refusal;
+  if (running.is_refused()) {
+    if (options_.node->format) refusal = options_.node->format->refused_query(running.refusal());
+    if (refusal.empty()) return raft_errc::invalid;
+    question = refusal;
+  }
+  const bool is_answered =
+      guarded([&] { options_.hosted->query(question, results); }, results.size() + 1, results);
+  return is_answered ? raft_errc::none : raft_errc::machine_failed;
+}
+
 void state_machine::refuse(const query& q, raft_errc why) {
   q.to.deliver(self_, outcome{q.id, why, {}, {}, {}});
 }
@@ -414,11 +488,12 @@ void state_machine::refuse(const query& q, raft_errc why) {
 caf::result<entry_slice> state_machine::on_read_entries(const read_entries& m) {
   if (state_ == state::missing) return entry_slice{raft_errc::busy, {}, m.from};
   subscribers_.add(m);
-  if (usable()) subscribers_.serve(applied_);
+  if (usable() && !results_.is_replaying()) subscribers_.serve(applied_);
   return caf::delegated<entry_slice>{};
 }
 
 caf::result<log_hash> state_machine::on_hash_log(const hash_log& m) {
+  if (m.results_after) return log_hash{.results = results_.marks_after(*m.results_after)};
   if (m.index > applied_ || !m.index) return log_hash{};
   const auto to = route::of_current(self_, log_hash{});
   self_->request(options_.node->store, caf::infinite, read_log{m.index, byte_count(0)})
@@ -446,6 +521,7 @@ state_machine_actor::behavior_type state_machine::behavior() {
       [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
       [this](const watch_machine&) { return on_watch_machine(); },
       [this](const server_news& m) { on_server_news(m); },
+      [this](const handler_news& m) { activity_.hear(m.request); },
       [this](const purge_news& m) { snapshots_.on_purge_news(m); },
       [this](const configure&) { snapshots_.make_if_due(); },
       [this](const make_room&) { digests_.give_up(), snapshots_.make_if_due(); },

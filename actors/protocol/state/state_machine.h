@@ -20,7 +20,7 @@
 //
 // An exception of the machine ends the node. The command is in the log, so every node will apply
 // it, and nobody knows what the machine left half done. After `unfit_program` the node first halts
-// for a moment.
+// for a moment, and so it does when a replay gives other results than before (../recorder).
 #pragma once
 
 #include <atomic>
@@ -34,6 +34,8 @@
 #include "actors/protocol/log/log_join.h"
 #include "actors/protocol/messages/alarm.h"
 #include "actors/protocol/messages/as_actor.h"
+#include "actors/protocol/recorder/activity_monitor.h"
+#include "actors/protocol/recorder/replay_check.h"
 #include "actors/protocol/state/apply_queue.h"
 #include "actors/protocol/state/commit_notifier.h"
 #include "actors/protocol/state/digest_maker.h"
@@ -54,6 +56,7 @@ class state_machine {
     context_ptr node;
     std::shared_ptr<machine> hosted;
     log_beginning beginning;
+    troupe::recorder recorder = {};
   };
 
   state_machine(handle::pointer self, options o);
@@ -83,6 +86,8 @@ class state_machine {
   bool apply_commands(const batch& b, std::vector<claim>& claims);
   bool apply_run(log_index first, frames_view commands, frames& results);
   bool apply_unclaimed(log_index first, frames_view commands);
+  bool record_results(const batch& b);
+  void begin_results_at(const log_tail& end);
   bool tell_membership();
   void begin_digest();
   void read_gap();
@@ -103,6 +108,7 @@ class state_machine {
   void want_answers();
   void on_answer_more();
   void answer(const query& q);
+  raft_errc answer_one(std::string_view question, request_id id, frames& results);
   void refuse(const query& q, raft_errc why);
   void on_tick(const tick& t);
   caf::result<entry_slice> on_read_entries(const read_entries& m);
@@ -133,6 +139,12 @@ class state_machine {
   apply_queue waiting_;
   counts done_;
   machine_rules rules_;
+  machine_activity activity_;
+  std::optional<activity_watch> watch_;
+  std::optional<core::suspect> interrupted_;  // in the last process
+  replay_check results_;
+  log_index results_after_, results_up_to_;  // for the next machine_news
+  alarm results_news_;
   core::log_clock clock_;
   bool reading_ = false;                         // the log, for a gap
   bool failed_ = false;                          // the machine threw: it is not called any more

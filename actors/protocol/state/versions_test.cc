@@ -286,5 +286,52 @@ TEST_F(versions_test, a_replica_that_differs_halts_at_the_next_check_until_it_is
   EXPECT_FALSE(run_until(diverged, 3min));
 }
 
+TEST_F(versions_test, a_replay_with_other_results_ends_the_node_before_it_answers) {
+  start_all({1}, {0, 0});
+  write("a");
+  nodes_[0].stop();
+  run();
+  nodes_[0] = open(1, {0, 0});
+  machines[0]->story = "edited ";
+  EXPECT_NE(got(nodes_[0].read("", read_mode::stale)).code, raft_errc::none);
+  run_until([] { return false; }, 6s);
+  EXPECT_TRUE(nodes_[0].metrics().failure_text.starts_with("the replay of entry "));
+  restart({{0, 0}});
+  EXPECT_EQ(write("b"), "a0 b0 ");
+}
+
+TEST_F(versions_test, a_restart_does_not_excuse_a_machine_that_has_stored_a_replay_that_differed) {
+  start_all({1}, {0, 0});
+  write("a");
+  for (const auto* refusal : {"the replay of", "the machine's own files"}) {
+    nodes_[0].stop();
+    run();
+    nodes_[0] = open(1, {0, 0});
+    machines[0]->story += "edited ";
+    run_until([] { return false; }, 6s);
+    EXPECT_TRUE(nodes_[0].metrics().failure_text.starts_with(refusal)) << refusal;
+    on_disk = true;
+  }
+  machines[0] = nullptr;
+  restart({{0, 0}});
+  EXPECT_EQ(write("b"), "a0 b0 ");
+}
+
+TEST_F(versions_test, a_member_with_other_results_halts_within_seconds_and_the_others_say_why) {
+  start_all({1, 2, 3}, {0, 0});
+  machines[2]->story = "random ";
+  write("a");
+  run_until([] { return false; }, 8s);
+  EXPECT_TRUE(nodes_[2].metrics().machine.diverged);
+  order(check_states{});
+  run_until([] { return false; }, 1s);
+  EXPECT_TRUE(nodes_[0].metrics().machine.problem.ends_with("those at node 3; run `ctl check`"));
+  order(rebuild{node_id(3)});
+  run_until([] { return false; }, 10s);
+  order(check_states{});
+  run_until([] { return false; }, 1s);
+  EXPECT_EQ(nodes_[0].metrics().machine.problem, "");
+}
+
 }  // namespace
 }  // namespace troupe

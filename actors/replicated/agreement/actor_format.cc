@@ -59,6 +59,26 @@ class actor_format final : public command_format {
     return other ? text_of(check_program(program_, {*other})) : why_unreadable(description);
   }
 
+  // A front sends a request as its own program handles it, and a node does not write for a read.
+  std::string why_unfit_beside(std::string_view description) const override {
+    const auto other = program_types::parse(description).value_or(program_types());
+    for (const auto& [id, is_read] : program_.types.is_read)
+      if (other.is_read.contains(id) && other.is_read.at(id) != is_read)
+        return absl::StrCat(
+            name_of_type(id), ": its handler has ", is_read ? "gained" : "lost",
+            " `const`, so its requests would fail during the rollout; add a new message instead");
+    return "";
+  }
+
+  std::string name_of_type(uint32_t id) const override {
+    for (const auto& [entity, versions] : program_.types.entities)
+      if (id_of_name(entity) == id) return "the migration of " + entity;
+    return type_in(program_.types, id).name;
+  }
+  std::string refused_query(const std::string& why) const override {
+    return bytes_of({own_request::refused{}, why});
+  }
+
   std::string_view privileged_command(std::string_view command) const override {
     const auto entry = parse_entry(command);
     const auto own = entry ? own_entry_in(*entry) : std::nullopt;

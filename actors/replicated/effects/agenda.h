@@ -11,6 +11,7 @@
 
 #include "../../../proto/ids.h"
 #include "../types/agreed_types.h"
+#include "../types/handler_checksum.h"
 #include "call_table.h"
 #include "caller_table.h"
 #include "client_table.h"
@@ -55,6 +56,7 @@ class agenda {
   const caller_table& callers() const { return callers_; }
   call_table& calls() { return calls_; }
   caller_table& callers() { return callers_; }
+  handler_checksum& checksum() { return checksum_; }
   life_table& lives() { return lives_; }
   client_table& clients() { return clients_; }
   const client_table& clients() const { return clients_; }
@@ -135,6 +137,7 @@ class agenda {
   // These are not saved.
   size_t output_bytes_ = 0;
   entry_cost cost_;
+  handler_checksum checksum_;
 };
 
 }  // namespace troupe

@@ -32,7 +32,9 @@ class effects {
   uint64_t send(const M& output) {
     static_assert(decltype(outputs_of<T>())::template has<M>, "list this type in `outputs`");
     auto entry = entry_of(output);
-    return is_readable<M>(entry) ? agenda_.add_output(std::move(entry)) : 0;
+    if (!is_readable<M>(entry)) return 0;
+    note(effect::output, 0, entry);
+    return agenda_.add_output(std::move(entry));
   }
 
   // Calls the handler of `message` when `delay` has passed in log time, once on every node. Returns
@@ -45,13 +47,17 @@ class effects {
   uint64_t after(std::chrono::duration<Rep, Period> delay, const M& message) {
     static_assert(decltype(timers_of<T>())::template has<M>, "list this type in `timers`");
     auto entry = entry_of(message);
-    return is_readable<M>(entry)
-               ? agenda_.add_timer(agenda_.now() + agenda_.ms_of(timer_delay::of(delay)),
-                                   std::move(entry))
-               : 0;
+    if (!is_readable<M>(entry)) return 0;
+    const auto ms = agenda_.ms_of(timer_delay::of(delay));
+    note(effect::timer, ms, entry);
+    return agenda_.add_timer(agenda_.now() + ms, std::move(entry));
   }
   // Cancels a timer. Returns false if it has already fired or was cancelled.
-  bool cancel(uint64_t timer) { return agenda_.cancel_timer(timer); }
+  bool cancel(uint64_t timer) {
+    const bool was_pending = agenda_.cancel_timer(timer);
+    if (was_pending) note(effect::cancel, timer);
+    return was_pending;
+  }
 
   // -- other replicated actors --
 
@@ -64,6 +70,7 @@ class effects {
                   "list one troupe::response for this type in `responses`");
     auto entry = entry_of(request);
     if (!is_readable<M>(entry) || agenda_.is_too_large_for_call(entry)) return 0;
+    note(effect::call, codec::hash_of(target), entry);
     return agenda_.add_call(target, std::move(entry));
   }
 
@@ -77,22 +84,34 @@ class effects {
   // client, as with the sender of a timer or of an anonymous message.
   bool monitor(client who) {
     static_assert(monitors_clients<T>, "declare `notices`, and a handler for troupe::client_down");
-    if (who) agenda_.clients().monitor(who, now());
-    return static_cast<bool>(who);
+    if (!who) return false;
+    note(effect::monitor, who.session + who.number);
+    agenda_.clients().monitor(who, now());
+    return true;
   }
   // Stops monitoring `who`. Returns false if that client was not monitored.
-  bool demonitor(client who) { return agenda_.clients().demonitor(who); }
+  bool demonitor(client who) {
+    const bool was_monitored = agenda_.clients().demonitor(who);
+    if (was_monitored) note(effect::demonitor, who.session + who.number);
+    return was_monitored;
+  }
   // After the commit the client gets the message, once and in order, unless it is gone.
   template <class M>
   bool send(client to, const M& message) {
     static_assert(decltype(notices_of<T>())::template has<M>, "list this type in `notices`");
     auto entry = entry_of(message);
     if (!to || !is_readable<M>(entry)) return false;
+    note(effect::notice, to.session + to.number, entry);
     agenda_.clients().add_notice(to, std::move(entry), now());
     return true;
   }
 
  private:
+  using effect = handler_checksum::effect;
+
+  void note(effect what, uint64_t detail, std::string_view entry = {}) {
+    agenda_.checksum().add_effect(what, detail, entry);
+  }
   template <class M, class... Responses>
   static constexpr int count_responses(types<Responses...> /*all*/) {
     return (0 + ... + (std::same_as<M, typename Responses::response_to> ? 1 : 0));

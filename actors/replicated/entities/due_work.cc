@@ -66,7 +66,7 @@ void due_work::fire(outcome_maker& maker, uint64_t id, const addressed_message& 
   using why = handled_message::cause;
   constexpr uint64_t short_wait_ms = 50, long_wait_ms = 1000;
   auto h = maker.handle(m, id);
-  if (h.has_failed_by(why::handler) || h.has_failed_by(why::limit)) {
+  if (h.has_failed_by(why::handler) || h.is_refused()) {
     maker.add_retry(m, std::move(h));
   } else if (h.error) {
     const auto again =

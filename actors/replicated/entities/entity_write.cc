@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/protocol/messages/errors.h"
+#include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/entities/shard_draft.h"
 #include "actors/replicated/handler.h"
 
@@ -42,6 +43,8 @@ caf::error check_state(const entity_type& type, std::string_view state) {
 // memory, so answering with an error would make them diverge.
 bool run_guarded(const shard_draft& shard, const addressed_message& m,
                  const entity_handler& handler, handled_message& h) {
+  machine_activity::on_handler(m.entry.id);
+  machine_activity::on_key(m.to.key);
   try {
     const auto state = shard.load(m.to);
     if (!state.ok()) {
@@ -101,7 +104,8 @@ void retry_later(const shard_draft& shard, const addressed_message& m, handled_m
   if (!h.outcome.event) return;
   auto& event = *h.outcome.event;
   auto& retry = event.retry.emplace();
-  retry.due = shard.now().value + entity_write::retry_ms;
+  const bool is_parked = h.has_failed_by(cause::harmful);
+  retry.due = is_parked ? entity_write::parked_due : shard.now().value + entity_write::retry_ms;
   if (event.fired == 0) {
     begin_entry(m.entry.id, m.entry.since, retry.entry);
     retry.entry += m.entry.body;
@@ -110,7 +114,9 @@ void retry_later(const shard_draft& shard, const addressed_message& m, handled_m
   event.error = to_text(h.error).substr(0, max_error_bytes);
   log_failure(m.to.key,
               absl::StrCat("has failed at a ", event.is_timer ? "timer" : "response", " of ",
-                           shard.program().at(m.to.type).name, ", which will be repeated"),
+                           shard.program().at(m.to.type).name,
+                           is_parked ? ", which waits for `ctl retry-failures`"
+                                     : ", which will be repeated"),
               event.error);
 }
 

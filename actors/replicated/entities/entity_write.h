@@ -25,11 +25,17 @@ struct handled_message {
     full_queue,     // too many calls wait for a shard that takes them
     stalled_queue,  // the same for one that does not
     rollout,        // the write needs a type or version that not all members have yet
+    elsewhere,      // its handler still runs at an earlier leader
+    harmful,        // its handler has hung or crashed a node
   };
 
   // Replaces all that the handler has done by the error. Does nothing if `why` is empty.
   void fail(cause by, caf::error why);
   bool has_failed_by(cause by) const { return error && failed_by == by; }
+  bool is_refused() const { return has_failed_by(cause::limit) || has_failed_by(cause::harmful); }
+  bool waits_for_members() const {
+    return has_failed_by(cause::rollout) || has_failed_by(cause::elsewhere);
+  }
 
   entity_outcome outcome;  // with a whole state, in this program's types
   std::string result = {};
@@ -48,6 +54,8 @@ class entity_write {
  public:
   // The entries of release 0.5.0 replay by these, so they never change.
   static constexpr uint64_t retry_ms = 10'000;
+  // When a parked timer or response is due: never, unless an operator retries it.
+  static constexpr uint64_t parked_due = timer_delay::longest_ms;
   // In one write, and for all targets, of which each has an equal share.
   static constexpr size_t max_waiting_calls = 1 << 17;
   static constexpr size_t bytes_per_call = 256;

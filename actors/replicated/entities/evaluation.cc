@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/strip.h"
+#include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/types/struct_options.h"
 
 namespace troupe::entity_detail {
@@ -14,7 +15,7 @@ std::string failure_result(raft_errc code, std::string why) {
 
 // The calling entity can tell by this text that the error is not the handler's.
 std::string result_for_caller(const handled_message& h) {
-  if (!h.has_failed_by(handled_message::cause::limit))
+  if (!h.is_refused())
     return h.result.size() <= call_table::max_entry_bytes ? h.result : caller_table::lost_result();
   return failure_result(code_of(h.error, raft_errc::invalid),
                         absl::StrCat(absl::StripPrefix(call_refused_by_target, "raft: "),
@@ -44,7 +45,9 @@ std::string evaluation::request(const message_entry& entry, const translator& to
   if (!m || m->is_event()) return failure_result(raft_errc::invalid, "the bytes are no request");
   if (request_bytes_ >= max_request_bytes || postponed_.contains(m->to)) return postponed_result();
   auto h = maker_.handle(*m);
-  if (!h.has_failed_by(handled_message::cause::full_queue)) return std::move(h.result);
+  using why = handled_message::cause;
+  if (!h.has_failed_by(why::full_queue) && !h.has_failed_by(why::elsewhere))
+    return std::move(h.result);
   postponed_.insert(m->to);
   return postponed_result();
 }
@@ -71,7 +74,7 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
       const auto m = address(parse_entry(bytes), to_own);
       if (!m || m->is_event()) break;
       const auto h = maker_.handle(*m);
-      if (h.has_failed_by(handled_message::cause::rollout)) {
+      if (h.waits_for_members()) {
         obstacle = h.result;
         break;
       }
@@ -135,13 +138,20 @@ std::string evaluation::fail_calls(const std::string& target) {
   return result_with(count);
 }
 
-// An event that keeps failing is due within retry_ms, so later timers are not looked at.
+// An event that keeps failing is due within retry_ms or parked, so other timers are not looked at.
 std::string evaluation::end_failures(std::optional<uint64_t> dropped) {
   const auto& timers = draft().store().asked().timers();
   const auto horizon = draft().now().value + entity_write::retry_ms;
   uint64_t count = 0;
-  for (const auto& [due, agenda_id] : timers.by_time()) {
-    if (due > horizon || maker_.is_entry_full()) break;
+  // The operator vouches for the handler.
+  if (auto* activity = machine_activity::current(); activity != nullptr && !dropped)
+    activity->forget_suspects();
+  const auto& all = timers.by_time();
+  for (auto next = all.begin(); !maker_.is_entry_full(); ++next) {
+    if (next != all.end() && next->first > horizon && next->first < entity_write::parked_due)
+      next = all.lower_bound({entity_write::parked_due, 0});
+    if (next == all.end() || next->first > entity_write::parked_due) break;
+    const auto agenda_id = next->second;
     const auto m = draft().program().address(timers.all().at(agenda_id).second);
     if (!m || !draft().store().content().index.failing.contains(m->id)) continue;
     if ((dropped && m->id != *dropped) || !draft().is_pending(agenda_id, *m)) continue;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/entities/state_patch.h"
 #include "actors/replicated/handler.h"
 #include "storage/try.h"
@@ -21,12 +22,23 @@ size_t size_of_outcome(const entity_outcome& o) {
   return size;
 }
 
-handled_message undecodable(const addressed_message& m) {
+handled_message unhandled(const addressed_message& m, handled_message::cause by, caf::error why) {
   handled_message h{{m.to}};
   if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id};
-  h.fail(handled_message::cause::limit,
-         make_error(raft_errc::invalid, "the message cannot be decoded"));
+  h.fail(by, std::move(why));
   return h;
+}
+
+handled_message run_unless_suspect(const shard_draft& shard, const addressed_message& m) {
+  using why = handled_message::cause;
+  const machine_activity::request running(m.entry.body, m.entry.id);
+  if (running.must_wait())
+    return unhandled(m, why::elsewhere,
+                     make_error(raft_errc::busy, "an earlier leader still handles it"));
+  if (running.is_refused())
+    return unhandled(m, why::harmful, make_error(raft_errc::invalid, running.refusal()));
+  if (auto ran = run_handler(shard, m)) return *std::move(ran);
+  return unhandled(m, why::limit, make_error(raft_errc::invalid, "the message cannot be decoded"));
 }
 
 }  // namespace
@@ -34,9 +46,8 @@ handled_message undecodable(const addressed_message& m) {
 // The memory limit spares calls and responses, since their senders have acted on them already.
 handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired) {
   using why = handled_message::cause;
-  auto ran = run_handler(draft_, m);
-  if (!ran) ran = undecodable(m);
-  auto h = *std::move(ran);
+  auto h = run_unless_suspect(draft_, m);
+  has_refused_ |= h.has_failed_by(why::harmful);
   if (h.outcome.event) h.outcome.event->fired = fired;
   if (h.error) return h;
   if (const auto encoded = encoder_.encode(h.outcome); !encoded.ok())
@@ -59,7 +70,7 @@ handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired
 
 bool outcome_maker::add_retry(const addressed_message& m, handled_message failed) {
   if (has_decided()) return false;
-  retry_later(draft_, m, failed, !failed.has_failed_by(handled_message::cause::rollout));
+  retry_later(draft_, m, failed, !failed.waits_for_members());
   if (!encoder_.encode(failed.outcome).ok()) return false;
   add_outcome(std::move(failed.outcome));
   return true;
@@ -71,6 +82,11 @@ void outcome_maker::migrate(const entity_id& entity) {
 }
 
 absl::Status outcome_maker::add_migrated(const entity_id& entity) {
+  const machine_activity::request running(entity.key, entity.type);
+  has_refused_ |= running.is_refused();
+  if (running.must_wait() || running.is_refused()) return absl::AbortedError(running.refusal());
+  machine_activity::on_handler(entity.type);
+  machine_activity::on_key(entity.key);
   TROUPE_TRY_LET(auto state, draft_.load(entity));
   entity_outcome o{entity, {state_change::kind::whole, std::move(state).value_or("")}};
   if (!draft_.program().at(entity.type).is_loadable(o.state.bytes))
@@ -103,6 +119,7 @@ std::string_view outcome_maker::finish_entry(std::string result) {
   entry_.steps.clear();
   entry_.begins_evaluation = false;
   entry_bytes_ = 0;
+  has_refused_ = false;
   return command_;
 }
 

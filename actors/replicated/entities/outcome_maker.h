@@ -25,8 +25,9 @@ class outcome_maker {
   const shard_draft& draft() const { return draft_; }
   // Nothing of this evaluation will be logged but a decision.
   bool has_decided() const { return !encoder_.decision().empty(); }
-  // The entry should take no more steps. One further outcome would still fit into a batch.
-  bool is_entry_full() const { return has_decided() || entry_bytes_ >= 2 << 20; }
+  // The entry should take no more steps. One further outcome would still fit into a batch. The
+  // refusal of a harmful message is logged before the next one runs, which may crash as well.
+  bool is_entry_full() const { return has_decided() || has_refused_ || entry_bytes_ >= 2 << 20; }
   bool has_steps() const { return !entry_.steps.empty(); }
   uint64_t last_number() const { return last_number_; }
 
@@ -55,6 +56,7 @@ class outcome_maker {
   uint64_t last_number_ = draft_.store().content().last_number;
   outcome_entry entry_{.begins_evaluation = true};
   size_t entry_bytes_ = 0;
+  bool has_refused_ = false;
   const std::string head_ = bytes_of({own_request::outcomes{}, "", cluster_version::outcomes});
   std::string command_;
 };

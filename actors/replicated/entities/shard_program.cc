@@ -34,6 +34,8 @@ void shard_program::add_type(entity_type type) {
 
 entity_message& shard_program::add_message(type_hash id, entity_message::kind what,
                                            type_hash entity) {
+  using kind = entity_message::kind;
+  if (what == kind::read || what == kind::write) builder_.set_is_read(id, what == kind::read);
   return messages_[id] = {
              .what = what,
              .entity = entity,

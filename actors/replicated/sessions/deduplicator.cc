@@ -144,7 +144,7 @@ void deduplicator::apply_to_inner(log_index first, frames_view commands, frames&
     first += done;
   }
   commands_ += commands.size();
-  if (!commands.empty()) inner_->apply(first, commands, results);
+  if (!commands.empty()) results_.apply(first, commands, results);
 }
 
 // The inner machine evaluates only the commands that it will later apply. The commands of bundles

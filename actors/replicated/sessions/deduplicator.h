@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "actors/machine.h"
+#include "actors/protocol/recorder/result_hasher.h"
 #include "actors/replicated/sessions/repeat_log.h"
 #include "actors/replicated/sessions/session_table.h"
 #include "actors/replicated/sessions/snapshot_section.h"
@@ -31,6 +32,8 @@ class deduplicator final : public machine {
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
   std::unique_ptr<digest_source> begin_digest() override { return inner_->begin_digest(); }
+  // The results of a repeated bundle do not count, since a restart may have lost them.
+  std::optional<uint64_t> take_checksum() override { return results_.take(); }
   version_range supported_versions() const override { return inner_->supported_versions(); }
   void set_version(machine_version now) override {
     active_ = now >= since_;
@@ -85,6 +88,7 @@ class deduplicator final : public machine {
   bool load(const session_storage::records& all);
 
   std::shared_ptr<machine> inner_;
+  result_hasher results_{*inner_};
   session_storage* const storage_;  // null if the inner machine is no session_storage
   const log_index held_;            // the inner machine's applied index at the start
   const machine_version since_;

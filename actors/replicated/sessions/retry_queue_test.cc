@@ -291,5 +291,12 @@ TEST(retry_queue_test, a_plain_write_that_a_leader_has_dropped_is_not_repeated) 
   EXPECT_EQ(reported(queue, start), raft_errc::dropped);
 }
 
+TEST(retry_rules_test, a_read_at_which_two_machines_have_failed_goes_to_no_third) {
+  retry_state read{.code = raft_errc::machine_failed};
+  frames_view none;
+  EXPECT_FALSE(settle_attempt(read, none, {}));
+  EXPECT_TRUE(settle_attempt(read, none, {}));
+}
+
 }  // namespace
 }  // namespace troupe

@@ -1,5 +1,7 @@
 #include "actors/replicated/sessions/retry_rules.h"
 
+#include <utility>
+
 #include "actors/replicated/sessions/bundle.h"
 
 namespace troupe {
@@ -19,6 +21,9 @@ bool is_lasting(raft_errc code, const retry_options& options) {
 bool settle_error(retry_state& r, const retry_options& options) {
   if (r.kind != retry_kind::read && leaves_outcome_unknown(r.code)) r.may_be_applied = true;
   if (r.kind == retry_kind::once) return true;
+  // The first exception may be that node's own, as from its disk.
+  if (r.kind == retry_kind::read && r.code == raft_errc::machine_failed)
+    return std::exchange(r.has_failed_machine, true);
   // A plain write could be applied twice. The other kinds go on until they know their outcome.
   if (r.may_be_applied) return r.kind == retry_kind::plain_write;
   return is_lasting(r.code, options);

@@ -48,6 +48,7 @@ struct retry_state {
   raft_errc code = raft_errc::none;
   // An attempt of this write had an unknown outcome.
   bool may_be_applied = false;
+  bool has_failed_machine = false;  // an attempt of this read has ended a node
   instant deadline;
   // After a success: the log index of the outcome, or of the header that applied a bundle.
   log_index index;

@@ -42,7 +42,7 @@ struct responses {};  // to this actor's calls
 struct acknowledge {
   uint64_t delivered_id = 0;  // of the last output that was delivered
 };
-struct refused {};    // replaces a command that the leader has refused; the payload is the reason
+struct refused {};    // replaces a refused command or query; the payload is the reason
 struct decision {};   // of the leader itself, with agreed_types
 struct report {       // with a client_report; returns client_news
   uint64_t life = 0;  // of the actor, as the client knows it; 0: unknown

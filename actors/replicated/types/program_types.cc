@@ -8,7 +8,7 @@
 namespace troupe {
 namespace {
 
-constexpr char retired_part[] = "retired", entities_part[] = "entities";
+constexpr char retired_part[] = "retired", entities_part[] = "entities", reads_part[] = "reads";
 
 }  // namespace
 
@@ -22,12 +22,15 @@ std::optional<program_types> program_types::parse(std::string_view bytes) {
   if (more)
     parsed->entities = codec::decode<entity_version_ranges>((*more)[entities_part])
                            .value_or(entity_version_ranges());
+  using reads = decltype(is_read);
+  if (more) parsed->is_read = codec::decode<reads>((*more)[reads_part]).value_or(reads());
   return parsed;
 }
 
 std::string program_types::bytes() const {
   format_appendix more{{retired_part, codec::encode(retired)}};
   if (!entities.empty()) more[entities_part] = codec::encode(entities);
+  if (!is_read.empty()) more[reads_part] = codec::encode(is_read);
   return codec::encode(with(more));
 }
 

@@ -59,6 +59,8 @@ struct program_types {
   // The program supports at most this version. parse() lowers it for bytes without an appendix.
   cluster_version supported = cluster_version::newest;
   entity_version_ranges entities = {};  // of a shard: what it supports; also in the appendix
+  // Whether the handler of each request is `const`; also in the appendix, from release 0.6.0 on.
+  std::map<type_hash, bool> is_read = {};
 
   friend auto inspect(auto& f, program_types& p) { return f(p.messages, p.state_name, p.state); }
 };

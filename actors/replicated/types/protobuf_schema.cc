@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/types/codec.h"
 #include "actors/replicated/types/schema.h"
+#include "proto/mix_hash.h"
 
 namespace troupe::codec {
 namespace {
@@ -235,6 +236,20 @@ uint64_t hash_of_message(const pb::Descriptor* type, const wire_message& value) 
   return sum;
 }
 
+uint64_t hash_of_known(const protobuf_schema& known, uint32_t index, const wire_message& value) {
+  std::map<int, uint64_t> of_fields;
+  for (int i = 0; i < value.size(); ++i) {
+    const auto found = known.messages[index].find(value[i].number());
+    if (found == known.messages[index].end()) continue;
+    const auto& [number, f] = *found;
+    auto& hash = of_fields[number];
+    hash = f.type == declared::TYPE_MESSAGE || f.type == declared::TYPE_GROUP
+               ? hash + mix_hash(0, hash_of_known(known, f.refers_to, wire_message(value[i])))
+               : mix_hash(hash, hash_of_field(nullptr, value[i]));
+  }
+  return hash_of(encode(of_fields));
+}
+
 }  // namespace
 
 protobuf_schema protobuf_schema::of(const pb::Descriptor& type) {
@@ -267,6 +282,10 @@ std::string why_unreadable(std::string_view bytes, const protobuf_schema& writte
 
 uint64_t hash_of_protobuf(const pb::Descriptor& type, std::string_view bytes) {
   return hash_of_message(&type, wire_message(bytes));
+}
+
+uint64_t hash_of_known_fields(const protobuf_schema& known, std::string_view bytes) {
+  return known.empty() ? 0 : hash_of_known(known, 0, wire_message(bytes));
 }
 
 }  // namespace troupe::codec

@@ -59,4 +59,8 @@ std::string why_unreadable(std::string_view bytes, const protobuf_schema& writte
 // A hash that does not depend on the order in which Protobuf writes fields and the entries of maps.
 uint64_t hash_of_protobuf(const google::protobuf::Descriptor& type, std::string_view bytes);
 
+// The same of the fields that `known` has. It does not tell a map from other repeated messages, so
+// the order of neither counts.
+uint64_t hash_of_known_fields(const protobuf_schema& known, std::string_view bytes);
+
 }  // namespace troupe::codec

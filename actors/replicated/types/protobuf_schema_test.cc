@@ -148,5 +148,15 @@ TEST_F(protobuf_schema_test, only_a_state_may_lack_a_required_field) {
   EXPECT_TRUE(reader(encode(incomplete), max_state_depth).get_all(incomplete));
 }
 
+TEST_F(protobuf_schema_test, a_checksum_has_only_the_known_fields_at_any_depth) {
+  const auto known = protobuf_schema::of(deposit(std::string(cents) + parts));
+  const auto hash = [&](const char* text) {
+    return hash_of_known_fields(
+        known, bytes_of(deposit(std::string(cents) + fee + parts), text).substr(1));
+  };
+  EXPECT_EQ(hash("fee: 1 parts { cents: 5 fee: 2 }"), hash("parts { cents: 5 }"));
+  EXPECT_NE(hash("parts { cents: 6 }"), hash("parts { cents: 5 }"));
+}
+
 }  // namespace
 }  // namespace troupe::codec

@@ -62,12 +62,15 @@ class ledger final : public machine {
   // A snapshot has the last entry and its index.
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
-  // The digest and the versions are the guest's.
+  // The digest, the checksum and the versions are the guest's.
   std::unique_ptr<digest_source> begin_digest() override {
     return guest_ ? guest_->begin_digest() : nullptr;
   }
   version_range supported_versions() const override {
     return guest_ ? guest_->supported_versions() : versions_;
+  }
+  std::optional<uint64_t> take_checksum() override {
+    return guest_ ? guest_->take_checksum() : std::nullopt;
   }
   std::shared_ptr<const command_format> format() const override;
   void set_version(machine_version now) override {

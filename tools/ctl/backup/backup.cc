@@ -39,7 +39,7 @@ absl::StatusOr<snapshot_name> receive(
     shown.show(next.offset, piece->of.size);
     return std::move(piece->bytes);
   };
-  TROUPE_TRY_LET(const auto from, open_backup_stream("the node's snapshot", fetch));
+  TROUPE_TRY_LET(const auto from, storage::open_snapshot_stream("the node's snapshot", fetch));
   TROUPE_TRY(consume(*from));
   return next.of;
 }

@@ -83,9 +83,11 @@ health assess(const survey& s) {
   for (const auto& [id, member] : members.nodes())
     if (auto problem = problem_of(s, id); !problem.empty()) h.problems[id] = std::move(problem);
   const auto up_to_date = members.nodes().size() - h.problems.size();
-  for (const auto& [id, own] : s.answers)
-    if (members.contains(id) && !own.machine.problem.empty())
-      h.problems.emplace(id, "reports: " + own.machine.problem);
+  for (const auto& [id, own] : s.answers) {
+    if (!members.contains(id) || own.machine.problem.empty()) continue;
+    auto& said = h.problems[id];
+    absl::StrAppend(&said, said.empty() ? "" : "; it ", "reports: ", own.machine.problem);
+  }
   if (!h.summary.empty()) return h;
   h.is = h.problems.empty() && !members.joint() ? health::level::healthy : health::level::degraded;
   h.summary = absl::StrCat("node ", s.view.leader.value, " leads, ", up_to_date, " of ",

@@ -1,0 +1,42 @@
+// The requests that have hung or crashed a member, and whether this node runs one.
+#pragma once
+
+#include <vector>
+
+#include "actors/core/machine_reports.h"
+
+namespace troupe::core {
+
+class suspect_table {
+ public:
+  // A node repeats its report while the handler runs.
+  static constexpr duration report_interval = std::chrono::seconds(1);
+  // Longer than a client repeats a request, and short enough for a release that mends the handler.
+  static constexpr duration lifetime = std::chrono::minutes(1);
+
+  struct verdict {
+    enum class action : uint8_t { run, wait, refuse };
+
+    action what = action::run;
+    node_id harmed = {};
+  };
+
+  bool empty() const { return reports_.empty(); }
+  void hear(const suspect& s, instant now);
+  // A request waits while it runs at another node, and after a second so do all with its bytes. It
+  // is refused if it has harmed a node, or if it was running when two nodes ended.
+  verdict judge(uint64_t fingerprint, request_id request, instant now);
+  // Its handler has returned at this node.
+  void acquit(uint64_t fingerprint);
+
+ private:
+  struct report {
+    suspect of;
+    instant heard;
+    bool is_repeated;
+  };
+
+  std::vector<report> reports_;  // oldest first
+};
+
+}  // namespace troupe::core

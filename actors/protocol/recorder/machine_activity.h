@@ -1,0 +1,132 @@
+// What one machine is working on, so that an exception, a hang or a crash can be blamed on an entry
+// or a request.
+//
+// The state machine actor makes the activity the current one of its thread. The machines inside,
+// however they are wrapped, add what they know through the static functions, which do nothing
+// outside a node.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "actors/command_format.h"
+#include "actors/core/suspect_table.h"
+#include "actors/protocol/recorder/recorder.h"
+
+namespace troupe {
+
+class machine_activity {
+ public:
+  using slot = std::atomic<machine_activity*>;
+
+  // `format` may be null.
+  machine_activity(recorder in, std::shared_ptr<const command_format> format,
+                   std::function<instant()> now);
+
+  // While it lives, this thread works for the machine.
+  class scope {
+   public:
+    scope(machine_activity& of, machine_work work, log_index at);
+    ~scope();
+    scope(const scope&) = delete;
+    scope& operator=(const scope&) = delete;
+
+   private:
+    machine_activity& of_;
+  };
+
+  // While it lives, the machine runs a request that is not in the log, and so can be refused.
+  class request {
+   public:
+    explicit request(std::string_view bytes, uint32_t type = 0, request_id id = {});
+    ~request();
+    request(const request&) = delete;
+    request& operator=(const request&) = delete;
+
+    bool must_wait() const { return verdict_.what == action::wait; }
+    bool is_refused() const { return verdict_.what == action::refuse; }
+    std::string refusal() const;
+
+   private:
+    using action = core::suspect_table::verdict::action;
+
+    machine_activity* const of_ = current();
+    core::suspect_table::verdict verdict_;
+  };
+
+  static machine_activity* current() { return of_thread.load(relaxed); }
+  static void on_entries(log_index first, log_index last) {
+    if (auto* a = current()) a->begin(machine_work::entries, first, last);
+  }
+  static void on_handler(uint32_t type) {
+    auto* a = current();
+    if (a == nullptr) return;
+    a->record_.type.store(type, relaxed);
+    if (a->types_) a->types_->insert(type);
+  }
+  static void on_key(std::string_view key);
+  // For an exception that becomes an answer. Logs at most one in a second.
+  static void log_exception(const std::string& what);
+
+  // The machine will not go on, so the record stays for the next start. Safe in a signal handler.
+  void on_failure() { record_.has_failed = true; }
+  struct interrupted_work {
+    core::entry_range entries = {};
+    std::optional<core::suspect> request = {};
+  };
+  // Logs what the node's last process left unfinished. Call it once, before any work.
+  interrupted_work take_interrupted(node_id self);
+
+  void hear(const core::suspect& s);
+  void forget_suspects();
+  // Starts or ends a collection of the types that the handlers take.
+  void collect_types(bool on) { types_ = on ? std::optional(std::set<uint32_t>()) : std::nullopt; }
+  std::string collected_types() const;
+
+  // -- for any thread --
+  // Such as "entry 7 (deposit)", or "a read after entry 7 (account/balance, key 'ann')".
+  std::string text() const;
+  // Changes whenever the machine goes on to other work.
+  uint64_t step() const { return step_.load(relaxed); }
+  bool applies() const;
+  // The fingerprint is 0 unless a request runs.
+  core::suspect running_request() const {
+    return {{}, fingerprint_.load(relaxed), id_.load(relaxed)};
+  }
+
+ private:
+  static constexpr auto relaxed = std::memory_order_relaxed;
+
+  void count_step() { step_.store(step() + 1, relaxed); }
+  void begin(machine_work work, log_index first, log_index last) {
+    record_.first.store(first, relaxed);
+    record_.last.store(last, relaxed);
+    record_.work.store(work, relaxed);
+    end_handler();
+  }
+  void end_handler() {
+    record_.type.store(0, relaxed);
+    record_.key_size.store(0, relaxed);
+    count_step();
+  }
+  std::string name_of(uint32_t type) const;
+  void recall_harmful(bool has_failed);
+
+  static inline constinit thread_local slot of_thread = nullptr;
+
+  const recorder recorder_;
+  activity_record& record_ = recorder_.access().activity;
+  const std::shared_ptr<const command_format> format_;
+  const std::function<instant()> now_;
+  std::atomic<uint64_t> step_ = 0, fingerprint_ = 0;
+  std::atomic<request_id> id_{};
+  core::suspect_table suspects_;
+  std::optional<std::set<uint32_t>> types_;
+  instant next_exception_ = instant::min();
+};
+
+}  // namespace troupe

@@ -1,0 +1,172 @@
+"""Real processes whose handlers hang, crash, throw, draw random numbers, or were edited."""
+
+import pathlib
+import re
+import signal
+import subprocess
+import unittest
+
+from testing.process import ctl, nodes, pages, programs
+
+PROGRAM = 'testing/bank/mistakes'
+REFUSED = 'has hung or crashed node'
+
+
+def log_of(member):
+    return pathlib.Path(member.directory, 'log').read_text('utf-8', 'replace')
+
+
+def runs(member):
+    return member.process.poll() is None
+
+
+class Cluster(unittest.TestCase):
+    KIND = ()
+
+    def found(self, size):
+        port = nodes.free_ports(2 * size)
+        cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(size))
+        self.members = [programs.Member(self, PROGRAM, i + 1, port + i,
+                                        f'--troupe.cluster={cluster}',
+                                        f'--troupe.http-address=127.0.0.1:{port + size + i}')
+                        for i in range(size)]
+        for member in self.members:
+            self.start(member)
+        self.assertEqual(self.members[0].ask('take ann'), '0')
+        ctl.do(self.members[0], 'health')
+        return self.members[0]
+
+    def start(self, member, *edits):
+        own = member.command[member.command.index(PROGRAM):]
+        member.command = ['env', *self.KIND, *edits, *own]
+        return member.start()
+
+    def await_log(self, pattern):
+        return nodes.await_until(pattern, lambda: [
+            m for m in self.members if re.search(pattern, log_of(m))], 90)
+
+    def assert_one_node_hangs(self, request, named):
+        first = self.found(3)
+        first.tell(request)
+        ctl.run(first.raft_port, *(['--group=entities-0'] if self.KIND else []), 'transfer')
+        nodes.await_until('the refusal', lambda: REFUSED in first.lines[-1], 90)
+        hung, = self.await_log('hangs in ' + named)
+        nodes.await_until('/healthz', lambda: pages.get(hung.raft_port + 3, '/healthz')[0] == 503)
+        self.assertEqual([m.ask('add ann') for m in self.members], ['1', '2', '3'])
+        self.assertIn('hangs in', ctl.run(first.raft_port, 'health', timeout=30)[1])
+        self.assertEqual(hung.end(), 1)
+
+    def await_one_crash(self, named):
+        crashed, = self.await_log('has crashed in ' + named)
+        self.assertEqual(crashed.end(), -signal.SIGABRT)
+        return crashed, self.members[crashed.number % 3]
+
+
+class ActorTest(Cluster):
+
+    def check(self, member, *edits):
+        done = subprocess.run(
+            ['env', *edits, PROGRAM, f'--troupe.check-against=127.0.0.1:{member.raft_port}'],
+            capture_output=True, text=True, timeout=90, check=False)
+        return done.returncode, done.stdout
+
+    def test_an_edited_rule_is_refused_until_the_operator_accepts_it(self):
+        node = self.found(1)
+        self.assertEqual(self.check(node)[0], 0)
+        code, said = self.check(node, 'OVERDRAFT=1')
+        self.assertEqual(code, 1)
+        self.assertRegex(said, r'the replay of entr.* \(act\) gives other results')
+        node.kill()
+        self.start(node, 'OVERDRAFT=1').tell('get ann')
+        self.assertEqual((node.process.wait(60), node.end()), (1, 1))
+        self.assertNotIn('-1', node.lines)
+        self.assertEqual(self.start(node).ask('get ann'), '0')
+        self.assertEqual(node.ask('take ann'), '0')
+        node.kill()
+        node.command.append(re.findall(r'--troupe.accept-replay=\d+', log_of(node))[-1])
+        self.assertEqual(self.start(node, 'OVERDRAFT=1').process.wait(60), 1, 'a later one differs')
+        node.end()
+        node.command[-1] = re.findall(r'--troupe.accept-replay=\d+', log_of(node))[-1]
+        self.assertEqual(self.start(node, 'OVERDRAFT=1').ask('get ann'), '-2')
+
+    def test_after_a_clean_stop_nothing_is_replayed(self):
+        node = self.found(1)
+        self.assertEqual(node.end(), 0)
+        self.assertEqual(self.start(node, 'OVERDRAFT=1').ask('get ann'), '0')
+        self.assertEqual(node.ask('take ann'), '-1')
+        self.assertEqual([self.check(node, *e)[0] for e in (['OVERDRAFT=1'], [])], [0, 1])
+
+    def test_a_random_number_degrades_the_health(self):
+        first = self.found(3)
+        first.ask('add ann random')
+        self.await_log('differ from those at node')
+        self.assertEqual(ctl.run(first.raft_port, 'health', timeout=30)[0], ctl.DEGRADED)
+
+    def test_a_read_that_hangs_takes_one_node(self):
+        self.assert_one_node_hangs('get ann hang', r'a read after entry \d+ \(look\)')
+
+    def test_a_read_that_crashes_takes_one_node(self):
+        self.found(3).tell('get ann abort')
+        _, other = self.await_one_crash(r'a read after entry \d+ \(look\)')
+        self.assertIn(REFUSED, other.ask('get ann abort'))
+        self.assertEqual(sum(map(runs, self.members)), 2)
+
+    def test_the_next_start_names_the_entry_that_is_to_be_skipped(self):
+        node = self.found(1)
+        self.assertEqual(node.ask('add ann'), '1')
+        node.tell('add ann kill')
+        self.assertEqual((node.end(), self.start(node).process.wait(60)), (-9, -9))
+        node.end()
+        entry = re.search(r'ended during entry (\d+) \(act\)', log_of(node))[1]
+        node.command.append(f'--troupe.skip-entries={entry}')
+        self.assertEqual(self.start(node).ask('get ann'), '1')
+
+
+class EntitiesTest(Cluster):
+    KIND = ('ENTITIES=1',)
+
+    def test_a_write_that_hangs_takes_one_replica(self):
+        self.assert_one_node_hangs('add ann hang', r".*entry \d+ \(account/act, key 'ann'\)")
+
+    def test_a_timer_that_crashes_is_parked_until_the_operator_retries_it(self):
+        self.assertEqual(self.found(3).ask('later ann abort'), '0')
+        crashed, other = self.await_one_crash(r".* \(account/timer/act, key 'ann'\)")
+        nodes.await_until('the parked timer', lambda: REFUSED in ctl.do(other, 'failures'), 60)
+        self.assertEqual((other.ask('add ann'), sum(map(runs, self.members))), ('1', 2))
+        for member in self.members:
+            member.kill()
+            self.start(member, 'MENDED=1')
+        self.assertEqual(other.ask('get ann'), '1')
+        self.assertEqual(self.await_log(r'\[entities-\d\] in the last run'), [crashed])
+        nodes.await_until('the timer', lambda: ctl.do(other, 'retry-failures')
+                          and other.ask('get ann') == '2', 60)
+
+    def test_each_of_many_timers_that_fall_due_together_crashes_once(self):
+        host = self.found(1)
+        host.tell('many ann abort')
+        for _ in range(12):
+            self.assertEqual((host.process.wait(60), host.end()), (-signal.SIGABRT,) * 2)
+            self.start(host)
+        self.assertEqual(host.ask('add ann'), '1')
+        self.assertEqual(ctl.do(host, 'failures').count(REFUSED), 12)
+
+    def test_a_call_that_crashes_gets_an_error_as_its_response(self):
+        self.found(3).tell('pass ann abort')
+        _, other = self.await_one_crash(r".* \(account/act, key 'other'\)")
+        nodes.await_until('the response', lambda: other.ask('get ann') == '100', 60)
+        self.assertEqual(sum(map(runs, self.members)), 2)
+
+    def test_a_timer_that_was_running_at_two_kills_is_not_run_a_third_time(self):
+        host = self.found(1)
+        self.assertIn('a bug', host.ask('add ann throw'))
+        self.await_log(r"\[entities-\d\] a handler has thrown in .* \(account/act, key 'ann'\)")
+        host.tell('later ann kill')
+        for _ in range(2):
+            self.assertEqual((host.process.wait(60), host.end()), (-9, -9))
+            self.start(host)
+        self.assertEqual(host.ask('add ann'), '1')
+        self.assertIn(REFUSED, ctl.do(host, 'failures'))
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -7,11 +7,13 @@
 #include <variant>
 
 #include <caf/expected.hpp>
+#include <caf/fwd.hpp>
 
 #include "../runtime/compat/shared_messages.h"
 #include "../runtime/compat/signatures.h"
 #include "effects/effects.h"
 #include "types/actor_description.h"
+#include "types/missing_inspect.h"
 
 namespace troupe {
 
@@ -56,8 +58,27 @@ constexpr bool derives_from_a_write(types<Ms...> /*all*/) {
   return ((std::is_base_of_v<Ms, M> && (own_write<T, Ms> || own_effects<T, Ms, Effects>)) || ...);
 }
 
-// The `on` of `T` that takes `M`, and perhaps `Effects&`.
-template <class T, class M, class Effects>
+// For codec::refuse. The conditions make the errors name both types.
+template <class T, class M>
+void two_handlers() {
+  static_assert(sizeof(T) + sizeof(M) == 0,
+                "two handlers could take this message: give it exactly one `on`");
+}
+template <class T, class M>
+void no_handler() {
+  static_assert(sizeof(T) + sizeof(M) == 0,
+                "Troupe finds no handler for this message: add a public `on(const M&)`, which may "
+                "also take the struct's effects");
+}
+template <class T, class M>
+void wrong_result() {
+  static_assert(sizeof(T) + sizeof(M) == 0,
+                "Troupe cannot respond with a `caf::error` or `caf::result`: let the handler "
+                "return a `caf::expected`");
+}
+
+// The `on` of `T` that takes `M`, and perhaps `Effects&`. `IsEvent`: its result is not stored.
+template <class T, class M, class Effects, bool IsEvent = false>
 struct chosen {
   static constexpr bool is_read =
       own_read<T, M> ||
@@ -73,21 +94,34 @@ struct chosen {
     else
       return is_read && derives_from_a_write<T, M, Effects>(typename T::messages());
   }
-  static_assert(!is_ambiguous(), "two handlers could take this message: give it exactly one `on`");
 
-  // `fx` may be null unless the handler takes effects.
-  static auto call(auto& state, const M& m, [[maybe_unused]] Effects* fx) {
+  static auto invoke(auto& state, const M& m, [[maybe_unused]] Effects* fx) {
+    if constexpr (is_ambiguous()) static_assert(codec::refuse<two_handlers<T, M>>);
     if constexpr (is_read)
       return std::as_const(state).on(m);
-    else if constexpr (takes_effects)
+    else if constexpr (!takes_effects)
+      return state.on(m);
+    else if constexpr (requires { state.on(m, *fx); })
       return state.on(m, *fx);
     else
-      return state.on(m);
+      static_assert(codec::refuse<no_handler<T, M>>);
+  }
+
+  // `fx` may be null unless the handler takes effects. A refused handler counts as one that returns
+  // nothing, so that no other errors follow.
+  static auto call(auto& state, const M& m, Effects* fx) {
+    using result = decltype(invoke(state, m, fx));
+    if constexpr (!IsEvent &&
+                  (std::is_same_v<result, caf::error> || codec::is_a<result, caf::result>))
+      static_assert(codec::refuse<wrong_result<T, M>>);
+    else
+      return invoke(state, m, fx);
   }
 
   using returned = decltype(call(std::declval<T&>(), std::declval<const M&>(), nullptr));
   using value = typename value_in<returned>::type;
   using stored_value = std::conditional_t<std::is_void_v<value>, std::monostate, value>;
+  static_assert(codec::note_as_sent<M, stored_value>);
   // In a typed interface whose requests have `Before` in front of the message.
   template <class... Before>
   using signature_with =

@@ -1,5 +1,4 @@
-// Which handler a message reaches. tools/package/library_test.py has the programs that must not
-// compile.
+// Which handler a message reaches. tools/package/mistakes has the programs that must not compile.
 #include "actors/replicated/handler.h"
 
 #include <gtest/gtest.h>

@@ -16,7 +16,7 @@ struct counter {
   int64_t n = 0;
 
   int64_t on(const add& /*m*/) { return ++n; }
-  int64_t on(const twice& /*m*/) { return n *= 2; }
+  int64_t on(const twice& /*m*/) requires(Messages::template has<twice>) { return n *= 2; }
   friend auto inspect(auto& f, counter& c) { return TROUPE_FIELDS(f, c.n); }
 };
 

@@ -13,6 +13,7 @@
 #include "description_builder.h"
 #include "handler.h"
 #include "response_maker.h"
+#include "struct_check.h"
 
 namespace troupe {
 
@@ -98,12 +99,13 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   }
 
  private:
-  static constexpr bool has_own_snapshots = requires(T & state) { state.begin_snapshot(); };
+  static constexpr bool has_own_snapshots = takes_own_snapshots<T>;
   // A struct that has changed to its own snapshots can still load the earlier ones, as long as it
   // keeps its `inspect`.
   static constexpr bool is_loadable = !has_own_snapshots || codec::inspectable<T, codec::reader>;
 
   [[gnu::cold]] static description_builder make_description() {
+    mistakes::check_actor<T>(mistakes::handled_by<T>(types<Ms...>()));
     description_builder b(log_name_of<T>());
     auto& d = b.fields();
     (b.add_client_message(log_name_of<Ms>()), ...);
@@ -176,6 +178,7 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   template <class... Candidates>
   static caf::message decode_any([[maybe_unused]] const message_entry& entry,
                                  [[maybe_unused]] auto... before) {
+    static_assert(codec::note_as_sent<Candidates...>);
     caf::message decoded;
     (
         [&] {

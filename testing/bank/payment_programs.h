@@ -96,6 +96,7 @@ struct account {
   int64_t on(const balance& /*m*/) const { return cents; }
 
   friend auto inspect(auto& f, account& a) {
+    if constexpr (!has_fees) TROUPE_TRANSIENT(f, a.fees);
     if constexpr (has_fees)
       return TROUPE_FIELDS(f, a.cents, a.fees);
     else

@@ -291,6 +291,8 @@ set(troupe_library_units
     actors/replicated/types/entries.cc
     actors/replicated/types/enumerators.cc
     actors/replicated/types/handler_checksum.cc
+    actors/replicated/types/inspect_check.cc
+    actors/replicated/types/mistakes.cc
     actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
@@ -847,6 +849,7 @@ set(troupe_headers
   "actors/replicated/effects/timer_table.h"
   "actors/replicated/entities/agenda_index.h"
   "actors/replicated/entities/due_work.h"
+  "actors/replicated/entities/entity_check.h"
   "actors/replicated/entities/entity_effects.h"
   "actors/replicated/entities/entity_memory.h"
   "actors/replicated/entities/entity_table.h"
@@ -886,17 +889,25 @@ set(troupe_headers
   "actors/replicated/sessions/session_table.h"
   "actors/replicated/sessions/snapshot_section.h"
   "actors/replicated/snapshot_layout.h"
+  "actors/replicated/struct_check.h"
   "actors/replicated/typed_front.h"
   "actors/replicated/typed_state.h"
   "actors/replicated/types/actor_description.h"
+  "actors/replicated/types/aggregate.h"
   "actors/replicated/types/agreed_types.h"
   "actors/replicated/types/client.h"
   "actors/replicated/types/codec.h"
+  "actors/replicated/types/compiler_notes.h"
+  "actors/replicated/types/compiler_warning.h"
   "actors/replicated/types/conversion.h"
   "actors/replicated/types/describe.h"
   "actors/replicated/types/entries.h"
   "actors/replicated/types/enumerators.h"
+  "actors/replicated/types/field_names.h"
   "actors/replicated/types/handler_checksum.h"
+  "actors/replicated/types/inspect_check.h"
+  "actors/replicated/types/missing_inspect.h"
+  "actors/replicated/types/mistakes.h"
   "actors/replicated/types/object_style.h"
   "actors/replicated/types/own_entries.h"
   "actors/replicated/types/own_request.h"
@@ -925,6 +936,7 @@ set(troupe_headers
   "actors/runtime/compat/operations_for.h"
   "actors/runtime/compat/options.h"
   "actors/runtime/compat/proxy.h"
+  "actors/runtime/compat/serializers.h"
   "actors/runtime/compat/shared_behavior.h"
   "actors/runtime/compat/shared_messages.h"
   "actors/runtime/compat/signatures.h"

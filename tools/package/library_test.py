@@ -13,37 +13,6 @@ from testing.process import nodes
 _FILES = ('tools/examples/sum.cc', 'tools/examples/bank.cc', 'tools/examples/counter_test.cc',
           'tools/package/consumer/CMakeLists.txt')
 
-# Each struct has one mistake.
-_WRONG_PROGRAM = '''
-#include "actors/replicated_actor.h"
-struct ping { int n = 0; };
-auto inspect(auto& f, ping& m) { return troupe::fields(f, m.n); }
-TROUPE_MESSAGE_TYPES(200, ping);
-struct no_inspect { int n = 0; };
-struct inherits_inspect : ping { int more = 0; };
-class hides_a_field : public ping { long more = 0; };
-template <class Field> struct with {
-  using messages = troupe::types<ping>;
-  Field field;
-  void on(const ping&) {}
-  friend auto inspect(auto& f, with& s) { return troupe::fields(f, s.field); }
-};
-struct two_handlers {
-  using messages = troupe::types<ping>;
-  void on(const ping&) {}
-  void on(const ping&) const {}
-};
-struct two_by_value {
-  using messages = troupe::types<ping>;
-  void on(ping) {}
-  void on(ping) const {}
-};
-auto all = {troupe::machine_of<with<no_inspect>>, troupe::machine_of<with<inherits_inspect>>,
-            troupe::machine_of<with<int*>>, troupe::machine_of<with<long double>>,
-            troupe::machine_of<with<hides_a_field>>, troupe::machine_of<two_handlers>,
-            troupe::machine_of<two_by_value>};
-'''
-
 _PLUGIN = {
     'proto/wire.proto': 'syntax = "proto3"; package shop; message Order {}',
     'storage/log_storage.h': 'struct audit_log {};',
@@ -130,14 +99,6 @@ class LibraryTest(unittest.TestCase):
                       '-lgtest_main', '-lgtest')
         self.assertIn('[  PASSED  ] 1 test', self.run_here(
             './a.out', env={'TROUPE_SEED': '1'}, timeout=120))
-
-    def test_a_type_that_cannot_be_stored_and_ambiguous_handlers_are_one_error_each(self):
-        run = subprocess.run(['g++', '-fsyntax-only', '-xc++', '-', *self.pkg_config('troupe')],
-                             input=_WRONG_PROGRAM, capture_output=True, text=True, check=False)
-        errors = [line for line in run.stderr.splitlines() if 'error:' in line]
-        self.assertEqual(['static assertion failed' in line for line in errors], [True] * 7, errors)
-        for name in 'no_inspect', 'inherits_inspect', 'hides_a_field', 'int*', 'long double':
-            self.assertIn(f'cannot_store() [with T = {name}]', run.stderr)
 
     def test_an_optional_search_that_cannot_be_met_finds_nothing_and_goes_on(self):
         for before, wanted, is_found in (

@@ -46,10 +46,10 @@ struct with_context {
   auto on(const M& m) const { return state.on(m, context); }
 };
 
-template <class E, class M>
+template <class E, class M, bool IsEvent = false>
 using handler_of =
     overloads::chosen<std::conditional_t<reads_with_context<E, M>, with_context<E, M>, E>, M,
-                      entity_effects<E>>;
+                      entity_effects<E>, IsEvent>;
 
 }  // namespace entity_detail
 

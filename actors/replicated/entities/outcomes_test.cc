@@ -42,6 +42,7 @@ struct lottery {
 
   friend auto inspect(auto& f, lottery& l) {
     ++runs_of_user_code;
+    if constexpr (Release == 1) TROUPE_TRANSIENT(f, l.refunds);
     if constexpr (Release == 1)
       return TROUPE_FIELDS(f, l.drawn, l.tickets);
     else

@@ -11,6 +11,7 @@
 
 #include "../typed_state.h"
 #include "agenda_index.h"
+#include "entity_check.h"
 #include "entity_effects.h"
 
 namespace troupe::entity_detail {
@@ -85,32 +86,32 @@ struct shard_layout {
 
 // -- handlers --
 
-template <class E, class M>
+template <class E, bool IsEvent, class M>
 auto call_handler(E& state, const M& m, entity_write& w) {
   if constexpr (reads_with_context<E, M>) {
     return with_context<E, M>{state, entity_context(w)}.on(m);
   } else {
     entity_effects<E> fx(w);
-    return handler_of<E, M>::call(state, m, &fx);
+    return handler_of<E, M, IsEvent>::call(state, m, &fx);
   }
 }
 
 // Nobody gets the value that the handler of an event returns, so its type need not be storable.
 template <class E, bool IsEvent, class M>
 void handle(const M& m, entity_write& w) {
-  using chosen = handler_of<E, M>;
+  using chosen = handler_of<E, M, IsEvent>;
   const auto& stored = w.state();
   E state = stored ? decode_state<E>(*stored) : E{};
   w.result().assign(1, value_follows);
   if constexpr (!std::is_same_v<typename chosen::returned, typename chosen::value>) {
-    const auto result = call_handler(state, m, w);
+    const auto result = call_handler<E, IsEvent>(state, m, w);
     if (!result) return w.fail(result.error());
     if constexpr (!IsEvent && !std::is_void_v<typename chosen::value>)
       codec::append(w.result(), *result);
   } else if constexpr (IsEvent || std::is_void_v<typename chosen::value>) {
-    static_cast<void>(call_handler(state, m, w));
+    static_cast<void>(call_handler<E, IsEvent>(state, m, w));
   } else {
-    codec::append(w.result(), call_handler(state, m, w));
+    codec::append(w.result(), call_handler<E, IsEvent>(state, m, w));
   }
   if constexpr (IsEvent || !chosen::is_read) w.finish(encode_state(state));
 }
@@ -142,6 +143,8 @@ class shard {
   template <class E, class... Requests, class... Timers>
   static void add_entity(shard_program& p, types<Requests...> /*requests*/,
                          types<Timers...> /*timers*/) {
+    mistakes::check_entity<E, Es...>(mistakes::handled_by<E>(types<Requests...>()));
+    (mistakes::check_event<E, Timers>(), ...);
     p.add_type(describe_entity<E>());
     add_wrapper<E, list_entities, listing_of<E>, entity_keys>(p, kind::listing);
     p.builder().add_client_message(log_name_of<listing_of<E>>());
@@ -180,6 +183,7 @@ class shard {
   static void add_response_handler([[maybe_unused]] shard_program& p) {
     constexpr bool is_listed = decltype(responses_of<Caller>())::template has<Response>;
     if constexpr (is_listed || overloads::own<Caller, Response, entity_effects<Caller>>) {
+      mistakes::check_event<Caller, Response>();
       const auto respond = [](std::string_view body, entity_write& w) {
         const auto r = codec::decode_stored<Wrapper>(body);
         if (r)

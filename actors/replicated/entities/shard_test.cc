@@ -25,6 +25,7 @@ struct item {
   int64_t number = 1, appended = 7;
 
   friend auto inspect(auto& f, item& i) {
+    if constexpr (Release == 1) TROUPE_TRANSIENT(f, i.appended);
     if constexpr (Release == 1)
       return TROUPE_FIELDS(f, i.number);
     else

@@ -10,25 +10,15 @@
 #include <vector>
 
 #include "codec.h"
+#include "field_names.h"
+#include "inspect_check.h"
 #include "schema.h"
 
 namespace troupe {
 
 std::string name_of_type(const std::type_info& type);
 
-template <class Inspector, class... Ts>
-compat::inspected<Inspector> named_fields(Inspector& f, [[maybe_unused]] std::string_view names,
-                                          Ts&... values) {
-  if constexpr (requires { f.name_next_fields(names); }) f.name_next_fields(names);
-  return fields(f, values...);
-}
-
 }  // namespace troupe
-
-// As troupe::fields, but the fields have names. So Troupe notices when one is removed or moves:
-//   auto inspect(auto& f, deposit& d) { return TROUPE_FIELDS(f, d.name, d.cents); }
-// NOLINTNEXTLINE(cppcoreguidelines-macro-usage): only the preprocessor knows the names
-#define TROUPE_FIELDS(f, ...) ::troupe::named_fields(f, #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__)
 
 namespace troupe::codec {
 
@@ -148,8 +138,10 @@ class describer : public object_style<describer, false> {
     if constexpr (!std::same_as<T, standard>) {
       return add(standard());
     } else if constexpr (inspectable<T, describer>) {
+      auto& shown = const_cast<T&>(x);  // NOLINT: as CAF's inspectors do
       begin_struct(std::addressof(x), sizeof x);
-      static_cast<void>(inspect(*this, const_cast<T&>(x)));  // NOLINT: as CAF's inspectors do
+      static_cast<void>(inspect(*this, shown));
+      check_inspect(shown);
       return end_struct();
     } else if constexpr (is_a<T, std::chrono::duration> || is_a<T, std::chrono::time_point>) {
       const auto* what = is_a<T, std::chrono::duration> ? "duration" : "time point";

@@ -15,6 +15,7 @@ namespace troupe {
 
 template <class... Ts>
 struct types {
+  static constexpr size_t size = sizeof...(Ts);
   template <class T>
   static constexpr bool has = (std::same_as<T, Ts> || ...);
 
@@ -112,6 +113,11 @@ struct group_identity {
 };
 template <class T>
 concept has_group_identity = std::same_as<decltype(T::group), group_identity>;
+
+template <class T>
+concept takes_own_snapshots = requires(T& state) {
+  state.begin_snapshot();
+};
 
 // Only a struct that declares `notices` is told who has sent a request.
 template <class T>

@@ -33,7 +33,7 @@ class suspect_table {
   struct report {
     suspect of;
     instant heard;
-    bool is_repeated;
+    bool is_repeated = false;
   };
 
   std::vector<report> reports_;  // oldest first

@@ -157,6 +157,21 @@ TEST_F(actor_format_test,
   EXPECT_EQ(ask(handle, newer_add{5, 2}), "15");
 }
 
+struct sum_that_reads {
+  using messages = types<add>;
+  static uint32_t on(const add& m) { return m.n; }
+};
+
+TEST(format_test, a_handler_may_neither_gain_nor_lose_const_in_a_rollout) {
+  const auto writes = machine_of<sum<add>>()->format(),
+             reads = machine_of<sum_that_reads>()->format();
+  EXPECT_EQ(writes->why_unfit_beside(writes->description()), "");
+  EXPECT_TRUE(
+      reads->why_unfit_beside(writes->description()).starts_with("add: its handler has gained"));
+  EXPECT_TRUE(
+      writes->why_unfit_beside(reads->description()).starts_with("add: its handler has lost"));
+}
+
 TEST(format_test, a_node_that_could_not_read_a_cluster_says_why_before_it_joins) {
   const auto narrow = machine_of<sum<add>>()->format(),
              wide = machine_of<sum<wider_add>>()->format();

@@ -221,7 +221,7 @@ class running_cluster {
   }
 
   absl::StatusOr<member_data> data_of(const status& member, const peer_actor& server) {
-    const auto silence = absl::UnavailableError(
+    auto silence = absl::UnavailableError(
         absl::StrCat("node ", member.id.value, " did not send its data in time"));
     const auto hash = ask<log_hash>({server}, hash_log{.results_after = member.snapshot}, is_any);
     if (!hash) return silence;

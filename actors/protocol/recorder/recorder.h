@@ -45,7 +45,7 @@ class recorder {
  public:
   static constexpr size_t file_size = 8192;
   struct content {
-    uint64_t magic;
+    uint64_t magic = 0;
     activity_record activity;
     core::mark_table marks;
     log_index refused_from;  // where the last replay began to differ

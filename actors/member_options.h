@@ -29,6 +29,14 @@ struct host_management {
   size_t expect_hosts = 0;
 };
 
+// The port at which `public_messages` are served as JSON (tools/docs/http.md).
+struct api_port_options {
+  std::string address = {};     // "host:port"; empty: there is none
+  std::string token_file = {};  // without it, the address must be one of loopback
+  std::string tls_cert = {}, tls_key = {};
+  size_t max_connections = 4096;
+};
+
 struct member_options {
   uint64_t id = 1;
   // The first members, the same text on each: "1=host:port,2=host:port,3=host:port".
@@ -66,6 +74,7 @@ struct member_options {
   host_management management = {};
   // As role_names (network/encryption.h), separated by commas.
   std::string tls_members = {}, tls_operators = {}, tls_clients = {};
+  api_port_options api = {};
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor

@@ -56,7 +56,7 @@ check_conda() {
   local options="-DCAF_ROOT=${CAF_ROOT:?must name a CAF 1.x} -DCMAKE_PREFIX_PATH=$prefix"
   options+=" -DCMAKE_CXX_COMPILER=x86_64-conda-linux-gnu-g++ -DCMAKE_EXE_LINKER_FLAGS=-Wl,-rpath-link,$prefix/lib"
   micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
-    cmake glog gxx_linux-64 libabseil libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
+    cmake glog gxx_linux-64 libabseil libboost-headers libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
     check_cmake --test_env=CAF_ROOT --test_env=PATH="$prefix/bin:/usr/bin" --test_env=CMAKE_OPTIONS="$options"
 }
 

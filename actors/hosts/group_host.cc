@@ -44,6 +44,7 @@ struct group_host::shared : planning::host_parts {
   server_actor router;
   std::weak_ptr<storage::group_storage> storage;
   std::optional<exit_failure> failure;  // of the root
+  shutdown_hook before_shutdown;
 };
 
 // -- the start ------------------------------------------------------------------------------------
@@ -285,6 +286,10 @@ std::vector<monitoring::group_health> host_vitals::health_of(const group_host& h
   return all;
 }
 
+shutdown_hook& host_vitals::shutdown_hook_of(const group_host& host) {
+  return host.p_->before_shutdown;
+}
+
 const planning::host_parts& host_vitals::parts_of(const group_host& host) { return *host.p_; }
 
 // -- groups ---------------------------------------------------------------------------------------
@@ -360,6 +365,7 @@ bool group_host::shutdown(duration patience) {
   const auto until = std::chrono::steady_clock::now() + bounded(patience);
   const auto left = [&] { return until - std::chrono::steady_clock::now(); };
   if (const auto host = p_->context.lock()) host->stopping = true;
+  p_->before_shutdown.run(left() / 8);
   auto replicas = p_->replicas->all();
   std::erase_if(replicas, [](const auto& r) { return !r.node.ok(); });
   std::vector<std::future<admin_reply>> transfers;

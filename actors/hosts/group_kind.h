@@ -12,6 +12,9 @@
 
 namespace troupe {
 
+class api_port;
+class group_host;
+
 struct group_kind {
   std::string name;
   // Null, or an exception from either function, fails only this replica.
@@ -24,6 +27,8 @@ struct group_kind {
   // The program relies on the data of these groups. So once one was removed, it counts as lost, and
   // group_host::create makes an empty one in its place only if the call names the hosts.
   bool is_permanent = false;
+  // Set by kind_of and entity_kind: adds the public messages of the kind with this name.
+  std::function<absl::Status(const group_host&, const std::string&, api_port&)> add_to_api = {};
 };
 
 // An extension of each replica's handle (raft::extension), which the host sets before `on_start`.

@@ -7,6 +7,7 @@
 
 #include "actors/group_host.h"
 #include "actors/hosts/placement/host_parts.h"
+#include "actors/protocol/edge/stopping.h"
 
 namespace troupe {
 
@@ -16,6 +17,7 @@ struct host_vitals {
   static std::vector<replica_set::replica> replicas_of(const group_host& host);
   static std::vector<monitoring::group_health> health_of(const group_host& host);
   static const planning::host_parts& parts_of(const group_host& host);
+  static shutdown_hook& shutdown_hook_of(const group_host& host);
   // Nothing unless the hosts manage themselves.
   static std::optional<proto::Announcement> announcement_of(const group_host& host);
 

@@ -406,6 +406,7 @@ std::string actor_machine::answer_own(const own_entry& entry) {
   if (entry.is<own_request::waiting_calls>())
     return result_with(agenda_.calls().backlogs(agenda_.now().value));
   if (entry.is<own_request::failures>()) return result_with(failures());
+  if (entry.is<own_request::entity>()) return result_with(report_of(entry.payload));
   if (entry.is<own_request::news>())
     return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
   if (entry.is<own_request::description>()) return own_types().bytes();

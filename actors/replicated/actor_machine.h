@@ -71,6 +71,7 @@ class actor_machine : public machine {
   virtual std::string apply_outcomes(std::string_view /*payload*/) { return {}; }
   virtual entity_version_ranges entity_versions_in_use() const { return {}; }
   virtual entity_failures failures() const { return {}; }
+  virtual entity_report report_of(std::string_view /*type_and_key*/) const { return {}; }
 
  private:
   void set_founding(uint64_t founding);

@@ -44,6 +44,9 @@ void description_builder::add_kind(const request_kind& kind) { made_->kinds.push
 void description_builder::set_is_read(type_hash id, bool is_read) {
   made_->types.is_read[id] = is_read;
 }
+void description_builder::add_public(const actor_description::public_message& m) {
+  made_->public_messages.push_back(m);
+}
 void description_builder::add_output(type_hash id) { made_->outputs.insert(id); }
 void description_builder::add_notice(type_hash id) { made_->notices.insert(id); }
 void description_builder::add_retired(type_hash id) { made_->types.retired.insert(id); }

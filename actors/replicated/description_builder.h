@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "types/actor_description.h"
+#include "types/struct_options.h"
 
 namespace troupe {
 
@@ -43,6 +44,12 @@ class description_builder {
   void add_client_message(const std::string& name);
   void add_kind(const request_kind& kind);
   void set_is_read(type_hash id, bool is_read);
+  // Does nothing unless `M` is a public message of `T`. `Logged` is `M`, or its wrapper.
+  template <class T, class M, class Logged = M>
+  void add_if_public() {
+    if constexpr (decltype(public_messages_of<T>())::template has<M>)
+      add_public({id_of<Logged>(), log_name_of<T>(), log_name_of<M>(), since_version<M>()});
+  }
   void add_output(type_hash id);
   void add_notice(type_hash id);
   void add_retired(type_hash id);
@@ -57,6 +64,7 @@ class description_builder {
   void add_call(const call_functions& call);
 
  private:
+  void add_public(const actor_description::public_message& m);
   type_hash add_type(const described_type& type, const std::string& result);
 
   actor_description* made_;

@@ -13,6 +13,7 @@
 #include "actors/operations/service/run.h"
 #include "actors/protocol/edge/exit_failure.h"
 #include "actors/protocol/edge/exits.h"
+#include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
@@ -76,6 +77,31 @@ std::shared_ptr<machine> new_machine(const actor_description& what) {
   return exactly_once(std::make_shared<actor_machine>(what.make_state()));
 }
 
+front::options front_options_at(const raft& node, duration timeout) {
+  return {.servers = {node.server()},
+          .timeout = timeout,
+          .attempt_timeout = front::attempt_timeout(node.config().timing),
+          .partner = caf::actor_cast<caf::actor>(node.server())};
+}
+
+absl::Status serve_api(raft node, const actor_description& what, duration timeout, api_port& port) {
+  api_target only{{what, front_options_at(node, timeout)}};
+  TROUPE_TRY(
+      add_public_messages(what, {.find = [only](const auto& /*key*/) { return only; }}, port));
+  return port.serve(caf::actor_cast<caf::actor>(node.server()), node.extension<shutdown_hook>());
+}
+
+absl::StatusOr<raft> start_member_with_api(caf::actor_system& system, const actor_description& what,
+                                           member_options options, std::shared_ptr<machine> m) {
+  TROUPE_TRY_LET(const auto port, api_port::open(options));
+  options.api = {};  // start_member refuses it, since it knows no types
+  TROUPE_TRY_LET(auto node, start_member(system, options, std::move(m)));
+  auto served = port ? serve_api(node, what, options.request_timeout, *port) : absl::OkStatus();
+  if (served.ok()) return node;
+  node.shutdown(service::shutdown_timeout);
+  return served;
+}
+
 absl::Status foreign_handle() {
   return absl::InvalidArgumentError(
       "the handle is not from spawn_replicated or connect in this process");
@@ -101,13 +127,10 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
     return absl::InvalidArgumentError("the actor has outputs, and needs a receiver for them");
   TROUPE_TRY_LET(auto node, start(new_machine(what)));
   attach_couriers(system, node, what, receiver);
-  return front::start(
-      system, with_program(what, {.servers = {node.server()},
-                                  .timeout = timeout,
-                                  .attempt_timeout = front::attempt_timeout(node.config().timing),
-                                  .partner = caf::actor_cast<caf::actor>(node.server()),
-                                  .owns_partner = true,
-                                  .node = node}));
+  auto o = front_options_at(node, timeout);
+  o.owns_partner = true;
+  o.node = node;
+  return front::start(system, with_program(what, std::move(o)));
 }
 
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
@@ -115,7 +138,7 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
   auto start = [&](std::shared_ptr<machine> m) {
     if (!options.check_against.empty())
       exit_with(check_actor_program(system, options, [&] { return new_machine(what); }));
-    return start_member(system, options, std::move(m));
+    return start_member_with_api(system, what, options, std::move(m));
   };
   return spawn(system, what, start, options.request_timeout, receiver);
 }
@@ -157,25 +180,16 @@ absl::StatusOr<caf::actor> connect(const group_host& host, const actor_descripti
   const auto kind = host.kind_of(group);
   if (kind && *kind != what.types.state_name)
     return absl::FailedPreconditionError(group + " is of the kind '" + *kind + "'");
-  const auto find_servers = host.servers_of(group);
-  front::options o{.servers = find_servers(),
-                   .timeout = timeout,
-                   .attempt_timeout = front::attempt_timeout(host.config().timing),
-                   .partner = caf::actor_cast<caf::actor>(host.server()),
-                   .find_servers = find_servers,
-                   .is_of_host = true};
+  auto o = front_options_for(host, group, timeout);
   if (!kind && mode == connect_mode::checked)
     TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
   return front::start(host.system(), with_program(what, std::move(o)));
 }
 
 caf::actor handle_at(raft replica, const actor_description& what) {
-  return front::start(
-      replica.server().home_system(),
-      with_program(what, {.servers = {replica.server()},
-                          .timeout = replica.extension<other_groups_of_host>().request_timeout,
-                          .attempt_timeout = front::attempt_timeout(replica.config().timing),
-                          .partner = caf::actor_cast<caf::actor>(replica.server())}));
+  const auto timeout = replica.extension<other_groups_of_host>().request_timeout;
+  return front::start(replica.server().home_system(),
+                      with_program(what, front_options_at(replica, timeout)));
 }
 
 std::shared_ptr<machine> machine_of(std::unique_ptr<erased_state> state) {
@@ -196,6 +210,7 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
     node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
     attach_couriers(node.server().home_system(), node, what, receiver);
   };
+  kind.add_to_api = std::bind_front(add_public_messages_of_groups, std::cref(what));
   return kind;
 }
 

@@ -17,6 +17,7 @@ TROUPE_MISTAKE(misnamed_versions,
                "its version is ignored: declare `static constexpr troupe::version_range versions`");
 TROUPE_MISTAKE(ignored_migrate, "`migrate` never runs: declare it as `void migrate(uint64_t to)`");
 TROUPE_MISTAKE(ignored_retired, "`retired` is ignored: declare it as a `troupe::types<...>`");
+TROUPE_MISTAKE(unlisted_public, "this public message is not served: name it in `messages` too");
 TROUPE_MISTAKE(ignored_snapshots,
                "its own snapshots are not used: declare `begin_snapshot()`, without parameters");
 TROUPE_MISTAKE(ignored_digest, "`begin_digest` never runs: declare it without parameters");
@@ -44,6 +45,15 @@ concept means_versions = std::convertible_to<decltype(T::version), version_range
   { state.supported_versions() } -> std::same_as<version_range>;
 };
 
+template <class T, class... Public>
+void check_public(types<Public...> /*all*/) {
+  (
+      [] {
+        if constexpr (!T::messages::template has<Public>) report<unlisted_public, T, Public>();
+      }(),
+      ...);
+}
+
 // Those of both replicated actors and entities.
 template <class T>
 void check_common_options() {
@@ -54,6 +64,7 @@ void check_common_options() {
     report<ignored_migrate, T>();
   if constexpr (requires { requires T::messages::template has<typename T::retired>; })
     report<ignored_retired, T>();
+  check_public<T>(public_messages_of<T>());
 }
 
 template <class T>

@@ -18,7 +18,7 @@ class typed_bundles final : public bundle_wrapper {
       : own_(program.types),
         session_(o.session),
         client_timeout_ms_(program.client_timeout / std::chrono::milliseconds(1)) {
-    if (program.decode_notice != nullptr)
+    if (o.has_notices)
       agent_.emplace(self, program, o.session, server_rotation(o.servers, o.find_servers),
                      o.attempt_timeout);
   }

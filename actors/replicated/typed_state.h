@@ -110,6 +110,7 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     auto& d = b.fields();
     (b.add_client_message(log_name_of<Ms>()), ...);
     (b.set_is_read(id_of<Ms>(), handler<T, Ms>::is_read), ...);
+    (b.add_if_public<T, Ms>(), ...);
     (b.add_output(id_of<Outputs>()), ...);
     d.outputs_have_life = has_life_in_outputs<T>;
     d.make_state = [] { return std::unique_ptr<erased_state>(new typed_state()); };

@@ -1,5 +1,6 @@
 """Real processes whose handlers hang, crash, throw, draw random numbers, or were edited."""
 
+import json
 import pathlib
 import re
 import signal
@@ -133,6 +134,9 @@ class EntitiesTest(Cluster):
         crashed, other = self.await_one_crash(r".* \(account/timer/act, key 'ann'\)")
         nodes.await_until('the parked timer', lambda: REFUSED in ctl.do(other, 'failures'), 60)
         self.assertEqual((other.ask('add ann'), sum(map(runs, self.members))), ('1', 2))
+        timer, = json.loads(ctl.do(other, 'entity', 'account', 'ann'))['timers']['first']
+        self.assertEqual((timer['due_ms'], timer['message']['bug']), (None, 'abort'))
+        self.assertIn(REFUSED, timer['error'])
         for member in self.members:
             member.kill()
             self.start(member, 'MENDED=1')

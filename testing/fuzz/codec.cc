@@ -1,9 +1,11 @@
 // The messages, descriptions and snapshots of replicated actors, which clients and nodes send.
 #include "actors/replicated/types/codec.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 
+#include "actors/replicated/json/json.h"
 #include "actors/replicated/types/conversion.h"
 #include "actors/replicated/types/describe.h"
 #include "testing/fuzz/fuzz.h"
@@ -58,7 +60,24 @@ void read_described(std::string_view bytes) {
   }
 }
 
-const decoder codecs[] = {{"value", read_value}, {"schema", read_described}};
+// The input is tried both as JSON and as the bytes of a value.
+void translate_json(std::string_view input) {
+  static const auto type = codec::schema::parse(codec::description_of<wide_tree>().schema).value();
+  const auto read = codec::from_json(type, input);
+  const auto bytes = read.value_or(std::string(input));
+  const auto text = codec::to_json(type, bytes);
+  const auto value = codec::decode<wide_tree>(bytes);
+  must(text.ok() || !(read.ok() || value), "each value has a JSON form");
+  if (!read.ok() || !value) return;
+  const auto again = codec::decode<wide_tree>(codec::from_json(type, *text).value_or("\xff"));
+  // The fields that were missing may nest too deeply.
+  must(
+      again ? codec::encode(*again) == codec::encode(*value) : std::ranges::count(input, '[') >= 30,
+      "a value is the same after its way through JSON");
+}
+
+const decoder codecs[] = {
+    {"json", translate_json}, {"value", read_value}, {"schema", read_described}};
 
 }  // namespace
 }  // namespace troupe::fuzz

@@ -33,6 +33,8 @@ SAMPLES = {
     'command': [b'\x01\x00\x01k\x01v'],
     'frames': [],
     'hello': [b'\x08\x01\x10\x02'],
+    'json': [TREE, b'{"number":"-7","values":{"k":1.5,"n":null},"choice":{"1":[1,2.0]},"children":'
+                   b'[{"values":[[{"base64":"/w=="},"NaN"]],"choice":{"2":[97,98]}}]}'],
     'messages': [],
     'quorum': [b'majority(1,2,3)', b'read 3 write 2 of (1*2,2,3,4)',
                b'2 of {east: majority(1,2,3), west: majority(4,5,6)*2, 7}'],

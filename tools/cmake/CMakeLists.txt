@@ -18,6 +18,10 @@ set(troupe_with_otlp ${TROUPE_WITH_OTLP})
 include(dependencies.cmake)
 troupe_find_package(nlohmann_json::nlohmann_json nlohmann_json CONFIG)
 troupe_require(nlohmann_json::nlohmann_json "nlohmann/json (Debian: nlohmann-json3-dev)")
+find_path(TROUPE_BOOST_INCLUDE_DIR boost/beast/version.hpp HINTS ${Boost_INCLUDE_DIRS})
+if(NOT TROUPE_BOOST_INCLUDE_DIR)
+  string(APPEND troupe_missing "\n  the headers of Boost (Debian: libboost-dev)")
+endif()
 set(protoc "${Protobuf_PROTOC_EXECUTABLE}")
 if(NOT protoc)
   set(protoc protobuf::protoc)
@@ -109,7 +113,8 @@ target_link_libraries(troupe PUBLIC
   CAF::io CAF::core OpenSSL::SSL Threads::Threads glog::glog protobuf::libprotobuf troupe::zstd xxHash::xxhash
   absl::any_invocable absl::cleanup absl::cord absl::flat_hash_map absl::flat_hash_set absl::function_ref
   absl::inlined_vector absl::status absl::statusor absl::str_format absl::strings absl::time)
-# It has only headers, and no public header includes them.
+# These are only headers, and no public header includes them.
+target_include_directories(troupe SYSTEM PRIVATE "${TROUPE_BOOST_INCLUDE_DIR}")
 target_link_libraries(troupe PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # The code of a current protoc needs these, which CMake's module for Protobuf does not know.
 if(TARGET absl::absl_check)

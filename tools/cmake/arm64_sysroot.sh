@@ -14,7 +14,8 @@ apt_for_arm64() {
 
 apt_for_arm64 update
 apt_for_arm64 install --download-only --no-install-recommends libabsl-dev libc6-dev libcaf-dev \
-  libgoogle-glog-dev libprotobuf-dev libssl-dev libxxhash-dev libzstd-dev nlohmann-json3-dev
+  libgoogle-glog-dev libprotobuf-dev libssl-dev libxxhash-dev libzstd-dev nlohmann-json3-dev \
+  libboost-dev
 for package in "$root"/apt/archives/*.deb; do dpkg-deb --extract "$package" "$root"; done
 [[ -e $root/lib ]] || ln -s usr/lib "$root/lib"
 # An absolute link would lead out of the sysroot.

@@ -113,7 +113,12 @@ set(troupe_library_units
     actors/network/transport/envelope.cc
     actors/network/transport/inbox.cc
     actors/network/transport/transport_network.cc"
-  "actors/operations/http/event_loop.cc
+  "actors/operations/api/api_operation.cc
+    actors/operations/api/api_port.cc
+    actors/operations/api/openapi.cc
+    actors/operations/api/token_file.cc"
+  "actors/operations/http/connection.cc
+    actors/operations/http/listener.cc
     actors/operations/http/request.cc
     actors/operations/http/server.cc
     actors/operations/http/worker.cc"
@@ -246,6 +251,9 @@ set(troupe_library_units
     actors/replicated/agreement/envelope_plan.cc
     actors/replicated/agreement/message_check.cc
     actors/replicated/agreement/type_agreement.cc"
+  "actors/replicated/api/encoded_front.cc
+    actors/replicated/api/json_message.cc
+    actors/replicated/api/public_messages.cc"
   "actors/replicated/effects/agenda.cc
     actors/replicated/effects/call_courier.cc
     actors/replicated/effects/call_table.cc
@@ -261,6 +269,7 @@ set(troupe_library_units
     actors/replicated/entities/due_work.cc
     actors/replicated/entities/entities.cc
     actors/replicated/entities/entity_memory.cc
+    actors/replicated/entities/entity_report.cc
     actors/replicated/entities/entity_table.cc
     actors/replicated/entities/entity_write.cc
     actors/replicated/entities/evaluation.cc
@@ -276,6 +285,12 @@ set(troupe_library_units
     actors/replicated/entities/shard_state.cc
     actors/replicated/entities/shard_store.cc
     actors/replicated/entities/state_patch.cc"
+  "actors/replicated/json/from_json.cc
+    actors/replicated/json/json_form.cc
+    actors/replicated/json/json_parser.cc
+    actors/replicated/json/json_schema.cc
+    actors/replicated/json/protobuf_json.cc
+    actors/replicated/json/to_json.cc"
   "actors/replicated/sessions/deduplicator.cc
     actors/replicated/sessions/exactly_once.cc
     actors/replicated/sessions/front.cc
@@ -355,7 +370,8 @@ set(troupe_library_units
     storage/env/home_directory.cc
     storage/env/posix_env.cc
     storage/env/process_memory.cc
-    storage/env/retired_files.cc"
+    storage/env/retired_files.cc
+    storage/env/text_file.cc"
   "storage/groups/block_ring.cc
     storage/groups/group_storage.cc
     storage/groups/groups_in_memory.cc
@@ -466,6 +482,7 @@ set(troupe_ctl_units
     tools/ctl/offline/restore_command.cc
     tools/ctl/offline/trace_command.cc
     tools/ctl/groups/call_pauses.cc
+    tools/ctl/groups/entity_commands.cc
     tools/ctl/groups/host_backup.cc
     tools/ctl/groups/host_check.cc
     tools/ctl/groups/host_commands.cc
@@ -492,7 +509,6 @@ set(troupe_ctl_units
     tools/flags/settings_file.cc
     tools/flags/values.cc"
   "tools/flags/network_flag.cc"
-  "tools/flags/text_file.cc"
   "tools/flags/tls_flags.cc"
   "tools/kv/format/entry.cc"
   "tools/resp/writer.cc
@@ -641,7 +657,13 @@ set(troupe_headers
   "actors/network_options.h"
   "actors/node.h"
   "actors/node_config.h"
-  "actors/operations/http/event_loop.h"
+  "actors/operations/api/api_operation.h"
+  "actors/operations/api/api_port.h"
+  "actors/operations/api/openapi.h"
+  "actors/operations/api/token_file.h"
+  "actors/operations/http/boost.h"
+  "actors/operations/http/connection.h"
+  "actors/operations/http/listener.h"
   "actors/operations/http/request.h"
   "actors/operations/http/response.h"
   "actors/operations/http/server.h"
@@ -832,6 +854,9 @@ set(troupe_headers
   "actors/replicated/agreement/envelope_plan.h"
   "actors/replicated/agreement/message_check.h"
   "actors/replicated/agreement/type_agreement.h"
+  "actors/replicated/api/encoded_front.h"
+  "actors/replicated/api/json_message.h"
+  "actors/replicated/api/public_messages.h"
   "actors/replicated/description_builder.h"
   "actors/replicated/effects/agenda.h"
   "actors/replicated/effects/call_courier.h"
@@ -852,6 +877,7 @@ set(troupe_headers
   "actors/replicated/entities/entity_check.h"
   "actors/replicated/entities/entity_effects.h"
   "actors/replicated/entities/entity_memory.h"
+  "actors/replicated/entities/entity_report.h"
   "actors/replicated/entities/entity_table.h"
   "actors/replicated/entities/entity_write.h"
   "actors/replicated/entities/evaluation.h"
@@ -872,6 +898,10 @@ set(troupe_headers
   "actors/replicated/entities/shard_store.h"
   "actors/replicated/entities/state_patch.h"
   "actors/replicated/handler.h"
+  "actors/replicated/json/json.h"
+  "actors/replicated/json/json_form.h"
+  "actors/replicated/json/json_parser.h"
+  "actors/replicated/json/protobuf_json.h"
   "actors/replicated/library_state.h"
   "actors/replicated/protobuf.h"
   "actors/replicated/response_maker.h"
@@ -1011,6 +1041,7 @@ set(troupe_headers
   "storage/env/process_memory.h"
   "storage/env/retired_files.h"
   "storage/env/survival.h"
+  "storage/env/text_file.h"
   "storage/groups/block_ring.h"
   "storage/groups/group_claims.h"
   "storage/groups/group_storage.h"

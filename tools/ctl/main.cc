@@ -82,7 +82,7 @@ std::vector<command> all_commands() {
   for (const auto group :
        {status_commands(), member_commands(), leader_commands(), snapshot_commands(),
         machine_commands(), call_commands(), group_commands(), host_commands(), managed_commands(),
-        kv_commands(), offline_commands()})
+        entity_commands(), kv_commands(), offline_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }
@@ -200,7 +200,8 @@ command_result run_at(session s, const command& given, std::vector<std::string> 
     line[i] = absl::StrCat(id.value);
   }
   TROUPE_TRY_LET(const auto act, std::get<parser>(given.run)(words(line).subspan(1)));
-  for (const auto of_hosts : {group_commands(), host_commands(), managed_commands()})
+  for (const auto of_hosts :
+       {group_commands(), host_commands(), managed_commands(), entity_commands()})
     if (std::ranges::count(of_hosts, line[0], &command::name) > 0) return act(s);
   if (s.node.has_groups() && absl::GetFlag(FLAGS_group).empty()) {
     TROUPE_TRY_LET(const auto for_all, action_for_all_groups(line, act));

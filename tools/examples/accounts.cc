@@ -14,6 +14,7 @@ struct pay {
 struct balance {};
 struct account {
   using messages = troupe::types<add, pay, balance>;
+  using public_messages = messages;  // for --troupe.api-address
   int64_t cents = 0;
 
   int64_t on(const add& m) { return cents += m.cents; }

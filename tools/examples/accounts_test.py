@@ -7,6 +7,7 @@ import signal
 import subprocess
 import threading
 import unittest
+import urllib.request
 
 from testing.process import certificates, ctl, nodes, programs
 
@@ -257,6 +258,19 @@ class AccountsTest(unittest.TestCase):
         self.assertIn('the backup lacks entities-7', said)
         ctl.do(self.hosts[0], 'create-group', 'entities-7', 'troupe::entities<16>', '2')
         self.await_rest(dict.fromkeys((1, 2, 3), GROUPS))
+
+    def test_http_the_console_and_ctl_have_the_same_accounts(self):
+        address = f'127.0.0.1:{nodes.free_ports()}'
+        host = self.host(3, f'--troupe.api-address={address}',
+                         f'--troupe.join=127.0.0.1:{self.port}').start()
+        self.assertEqual(host.ask('get ann'), '0')
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with direct.open(f'http://{address}/account/ann/add', b'{"cents": 5}') as response:
+            self.assertEqual(response.read(), b'5')
+        self.assertEqual(host.ask('get ann'), '5')
+        for key, state in (('ann', {'cents': 5}), ('bob', None)):
+            self.assertEqual(json.loads(ctl.do(host, 'entity', 'account', key))['state'], state)
+        self.assertIn('types: account', ctl.run(self.port, 'entity', 'cart', 'ann', timeout=30)[2])
 
 
 if __name__ == '__main__':

@@ -44,6 +44,7 @@ class RolesTest(unittest.TestCase):
                       ['--group=entities-3', 'backup', backup],
                       ['--group=entities-3', 'retry-failures']):
             self.assertEqual(self.ctl('web', *words)[0], ctl.REFUSED, words)
+        self.assertIn("only an operator's", self.ctl('web', 'entity', 'account', 'ann')[1])
         code, said = self.ctl('web', 'backup', backup + '-all')
         self.assertNotEqual(code, ctl.DONE, said)
         self.assertIn('client web may not ask for retry-failures in entities-3', self.log(first))

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "proto/trace.h"
-#include "tools/flags/text_file.h"
+#include "storage/env/text_file.h"
 
 namespace troupe::tools {
 namespace {
@@ -16,7 +16,7 @@ absl::Status failed(const std::string& path, const std::string& why) {
 }
 
 absl::StatusOr<std::shared_ptr<const redis::users>> read_users(const std::string& path) {
-  const auto bytes = read_bounded_file(path, redis::users::max_bytes);
+  const auto bytes = storage::read_bounded_file(path, redis::users::max_bytes);
   if (!bytes.ok()) return failed(path, std::string(bytes.status().message()));
   auto users = redis::users::parse(*bytes);
   if (!users.ok()) return failed(path, std::string(users.status().message()));

@@ -63,6 +63,12 @@ class LibraryTest(unittest.TestCase):
         bank = './bank', '--troupe.data-dir=data', f'--troupe.address=127.0.0.1:{port}'
         self.assertEqual(self.run_here(*bank, input='ann 5\nann 2\n', timeout=60), '5\n7\n')
 
+    def test_no_symbol_clashes_with_the_boost_of_a_program(self):
+        [library] = glob.glob(f'{self.installed}/lib/*/libtroupe.a')
+        symbols = self.run_here('nm', '--extern-only', '--just-symbols', library).split()
+        self.assertTrue(any('troupe_boost' in symbol for symbol in symbols))
+        self.assertEqual([s for s in symbols if 'boost' in s and 'troupe_boost' not in s], [])
+
     def test_with_pkg_config(self):
         self.run_here('g++', '-c', 'sum.cc', *self.pkg_config('troupe'))
         self.assertNotIn('rocksdb', ' '.join(self.pkg_config('troupe-core')))

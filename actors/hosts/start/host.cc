@@ -6,6 +6,7 @@
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/start/host_join.h"
 #include "actors/hosts/start/program_check.h"
+#include "actors/operations/api/api_port.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/service/run.h"
 #include "actors/operations/start/common_steps.h"
@@ -36,6 +37,13 @@ absl::Status publish_within(duration timeout, const auto&... arguments) {
   }
 }
 
+absl::Status serve_api(const group_host& host, api_port& port) {
+  for (const auto& kind : host_vitals::parts_of(host).replicas->kinds())
+    if (kind.add_to_api) TROUPE_TRY(kind.add_to_api(host, kind.name, port));
+  return port.serve(caf::actor_cast<caf::actor>(host.server()),
+                    host_vitals::shutdown_hook_of(host));
+}
+
 }  // namespace
 
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
@@ -58,6 +66,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.management = options.management;
   TROUPE_TRY_LET(const auto certificates, security_of(system, options, o.address));
   const auto how = for_own_connections(certificates, options.network);
+  TROUPE_TRY_LET(const auto api, api_port::open(options));
   std::optional<waiting_room> room(o.address);
   if (place.http) TROUPE_TRY(room->open_probes(*place.http));
   duration wait_for_port{};
@@ -74,9 +83,10 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   }
   o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
+  auto ready = api ? serve_api(host, *api) : absl::OkStatus();
   room.reset();
-  auto ready = place.http ? serve_pages(host, options.pages, *place.http, certificates.tls)
-                          : absl::OkStatus();
+  if (ready.ok() && place.http)
+    ready = serve_pages(host, options.pages, *place.http, certificates.tls);
   if (ready.ok()) ready = publish_within(wait_for_port, host, place.listen, how, options.network);
   if (ready.ok() && !options.join.empty())
     ready = keep_in_touch(host_vitals::parts_of(host), options, how);

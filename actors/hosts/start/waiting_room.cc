@@ -8,7 +8,6 @@
 #include "actors/hosts/host_access.h"
 #include "actors/hosts/routing.h"
 #include "actors/network/listener.h"
-#include "actors/operations/service/periodic.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "caf/event_based_actor.hpp"
 #include "storage/try.h"
@@ -59,8 +58,7 @@ absl::Status waiting_room::open_probes(const status_pages::server_options& where
     return http_response{200, "# TYPE troupe_ready gauge\ntroupe_ready 0\n"};
   };
   for (const auto& [path, page] : o.pages) o.probes.insert(path);
-  absl::StatusOr<std::unique_ptr<http::server>> started;
-  TROUPE_TRY(service::start_threads([&] { started = http::server::start(std::move(o)); }));
+  auto started = http::server::start(std::move(o));
   if (!started.ok())
     return {started.status().code(), absl::StrCat("http-address: ", started.status().message())};
   probes_ = *std::move(started);

@@ -1,8 +1,10 @@
 #include "actors/operations/http/request.h"
 
+#include <arpa/inet.h>
+
+#include <algorithm>
 #include <charconv>
-#include <span>
-#include <vector>
+#include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -16,38 +18,49 @@ std::string without_port(absl::string_view host) {
   return std::string(host.substr(0, host.find(':')));
 }
 
-std::string percent_decoded(const std::string& text) {
+}  // namespace
+
+std::string request::header(const std::string& name) const {
+  const auto found = headers.find(name);
+  return found != headers.end() ? found->second : "";
+}
+
+bool set_target(std::string target, request& of) {
+  std::set<std::string> hosts;
+  for (const auto host : absl::StrSplit(of.header("host"), ','))
+    hosts.insert(of.host = without_port(absl::StripAsciiWhitespace(host)));
+  // A client that is set up for a proxy sends the whole URL, whose host counts then.
+  if (absl::StartsWithIgnoreCase(target, "http://") ||
+      absl::StartsWithIgnoreCase(target, "https://")) {
+    target.erase(0, target.find("//") + 2);
+    const auto end = target.find_first_of("/?#");
+    of.host = without_port(target.substr(0, end));
+    if (!target.erase(0, end).starts_with('/')) target.insert(0, "/");
+  }
+  target.resize(std::min(target.size(), target.find('#')));
+  of.path = target.substr(0, target.find('?'));
+  of.query = target.erase(0, of.path.size() + 1);
+  return hosts.size() <= 1;
+}
+
+std::optional<std::string> percent_decoded(std::string_view text) {
   std::string decoded;
-  for (size_t at = 0; at < text.size(); ++at) {
-    auto byte = static_cast<unsigned char>(text[at]);
-    if (byte == '%' && absl::ascii_isxdigit(text[at + 1]) && absl::ascii_isxdigit(text[at + 2])) {
-      std::from_chars(&text[at + 1], &text[at + 3], byte, 16);
-      at += 2;
-    }
+  for (; !text.empty(); text.remove_prefix(text[0] == '%' ? 3 : 1)) {
+    auto byte = static_cast<unsigned char>(text[0]);
+    if (byte == '%' &&
+        (text.size() < 3 ||
+         std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr != text.data() + 3))
+      return std::nullopt;
     decoded += static_cast<char>(byte);
   }
   return decoded;
 }
 
-}  // namespace
-
-std::optional<request> parse_request(std::string_view head) {
-  const size_t end = head.find("\n\r\n");
-  if (end == std::string_view::npos) return std::nullopt;
-  const std::vector<std::string> lines = absl::StrSplit(std::string(head.substr(0, end)), '\n');
-  const std::vector<std::string> words =
-      absl::StrSplit(lines[0], absl::ByAnyChar(" \r"), absl::SkipEmpty());
-  if (words.size() != 3 || (words[2] != "HTTP/1.1" && words[2] != "HTTP/1.0")) return std::nullopt;
-  std::optional<std::string> host;
-  for (const auto& line : std::span(lines).subspan(1)) {
-    if (!absl::StartsWithIgnoreCase(line, "host:")) continue;
-    const auto named = without_port(absl::StripAsciiWhitespace(line.substr(line.find(':') + 1)));
-    if (host && *host != named) return std::nullopt;
-    host = named;
-  }
-  const std::pair<std::string, std::string> target =
-      absl::StrSplit(words[1].substr(0, words[1].find('#')), absl::MaxSplits('?', 1));
-  return request{words[0], percent_decoded(target.first), target.second, host.value_or("")};
+bool may_be_of_web_site(const std::string& host) {
+  in6_addr any{};
+  return !host.empty() && !absl::EqualsIgnoreCase(host, "localhost") &&
+         ::inet_pton(AF_INET, host.c_str(), &any) != 1 &&
+         ::inet_pton(AF_INET6, host.c_str(), &any) != 1;
 }
 
 }  // namespace troupe::http

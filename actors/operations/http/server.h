@@ -5,7 +5,7 @@
 // that is known to be its own, and no other site may embed or read an answer. Monitors use names
 // that the server cannot know, so their pages are exempt.
 //
-// Each page is made by a thread of its own, so a slow page delays no other (event_loop.h).
+// Each page is made by a thread of its own, so a slow page delays no other.
 #pragma once
 
 #include <functional>
@@ -27,12 +27,12 @@ struct server_options {
   endpoint at;
   uint16_t ports = 1;           // so many are tried, from that of `at`
   std::set<std::string> names;  // of this host, beside `localhost` and the one in `at`
-  // By path. The functions are called from any thread, several at a time. They must not throw.
+  // By path. The functions are called from any thread, several at a time.
   std::map<std::string, page> pages;
   // Paths that are served whatever name the request uses, since monitors ask for them.
   std::set<std::string> any_name = {"/healthz", "/readyz", "/metrics", "/may-stop"};
   std::set<std::string> probes;  // paths whose functions return at once; they wait in no queue
-  duration timeout = std::chrono::seconds(5);  // for a request and its answer together
+  duration timeout = std::chrono::seconds(5);  // for each of request, page and response
 };
 
 class server {

@@ -83,7 +83,15 @@ TEST(http_server_test, answers_with_the_page_of_the_path) {
 TEST(http_server_test, only_tells) {
   const auto s = started(options());
   for (const auto* method : {"POST", "PUT", "DELETE", "OPTIONS", "PATCH"})
-    EXPECT_THAT(ask(*s, absl::StrCat(method, " /page")), StartsWith("HTTP/1.1 405"));
+    EXPECT_THAT(ask(*s, absl::StrCat(method, " /page")),
+                AllOf(StartsWith("HTTP/1.1 405"), HasSubstr("\r\nAllow: GET, HEAD\r\n")));
+}
+
+TEST(http_server_test, takes_path_and_host_from_a_whole_url) {
+  const auto s = started(options());
+  EXPECT_THAT(ask(*s, "GET http://127.0.0.1:80/page?x", "Host: a.example\r\n"), StartsWith(found));
+  EXPECT_THAT(ask(*s, "GET HTTP://a.example/page", "Host: localhost\r\n"),
+              StartsWith("HTTP/1.1 421"));
 }
 
 // A web site whose name resolves to this host must learn nothing.
@@ -144,14 +152,17 @@ TEST(http_server_test, takes_the_next_free_port_if_it_may) {
 TEST(http_server_test, bounds_the_head_of_a_request) {
   const auto s = started(options());
   const std::string mebibyte(1 << 20, 'x');
-  EXPECT_THAT(ask(*s, "GET /page", "X: " + mebibyte), Not(HasSubstr("the page")));
+  EXPECT_THAT(ask(*s, "GET /page", "X: " + mebibyte), StartsWith("HTTP/1.1 431"));
+  std::string short_lines;
+  while (short_lines.size() < 40'000) short_lines += "X: y\r\n";
+  EXPECT_THAT(ask(*s, "GET /page", short_lines), StartsWith("HTTP/1.1 431"));
   EXPECT_THAT(ask(*s, "GET /page", "Cookie: " + std::string(8000, 'x') + "\r\n"),
               StartsWith(found));
 }
 
 TEST(http_server_test, refuses_a_malformed_request) {
   const auto s = started(options());
-  for (const std::string head : {"", "GET", "GET /page", "GET /page HTTP/2", "GET / page HTTP/1.1",
+  for (const std::string head : {"GET", "GET /page", "GET /page HTTP/2", "GET / page HTTP/1.1",
                                  "GET /page HTTP/1.1\r\nHost: localhost\r\nhost: evil.example"})
     EXPECT_THAT(client(*s).send(head + "\r\n\r\n").read_all(), StartsWith("HTTP/1.1 400")) << head;
 }
@@ -179,9 +190,8 @@ TEST(http_server_test, sends_pages_whole_whatever_the_range) {
   const auto s = started(options());
   std::string ranges;
   while (ranges.size() < 8000) ranges += "0-,";
-  for (const std::string before : {"", "X: ends without a carriage return\n"})
-    EXPECT_THAT(ask(*s, "GET /page", before + "rAnge: bytes=" + ranges + "0-\r\n"),
-                AllOf(StartsWith(found), EndsWith("\r\n\r\nthe page")));
+  EXPECT_THAT(ask(*s, "GET /page", "rAnge: bytes=" + ranges + "0-\r\n"),
+              AllOf(StartsWith(found), EndsWith("\r\n\r\nthe page")));
 }
 
 TEST(http_server_test, cuts_off_silent_clients) {

@@ -2,13 +2,10 @@
 
 namespace troupe::http {
 
-worker::worker(std::function<void()> on_done)
-    : thread_([this, on_done = std::move(on_done)](const std::stop_token& stop) {
+worker::worker()
+    : thread_([this](const std::stop_token& stop) {
         while (!stop.stop_requested())
-          if (const auto next = take(stop)) {
-            (*next)();
-            on_done();
-          }
+          if (const auto next = take(stop)) (*next)();
       }) {}
 
 void worker::add(std::weak_ptr<job> next) {

@@ -4,20 +4,17 @@
 #include <condition_variable>
 #include <deque>
 #include <functional>
-#include <future>
 #include <memory>
 #include <mutex>
-#include <string>
 #include <thread>
 
 namespace troupe::http {
 
 class worker {
  public:
-  using job = std::packaged_task<std::string()>;
+  using job = std::function<void()>;
 
-  // `on_done` is called after each job, in the worker's thread.
-  explicit worker(std::function<void()> on_done);
+  worker();
 
   // The caller owns the job, and cancels it by letting go. So the queue is never longer than the
   // jobs that are still wanted.

@@ -115,14 +115,11 @@ http_response status_pages::respond(std::string_view target) const {
 absl::StatusOr<endpoint> status_pages::serve(server_options where) const {
   const auto owner = caf::actor_cast<caf::actor>(content_->server);
   if (!owner) return absl::FailedPreconditionError("the node has exited");
-  absl::StatusOr<std::unique_ptr<http::server>> started;
-  TROUPE_TRY(service::start_threads([&] {
-    started = http::server::start({.at = std::move(where.at),
-                                   .ports = where.ports,
-                                   .names = std::move(where.names),
-                                   .pages = content_->pages,
-                                   .probes = content_->probes});
-  }));
+  auto started = http::server::start({.at = std::move(where.at),
+                                      .ports = where.ports,
+                                      .names = std::move(where.names),
+                                      .pages = content_->pages,
+                                      .probes = content_->probes});
   TROUPE_TRY_LET(std::shared_ptr<http::server> server, std::move(started));
   auto at = server->at();
   // Ends them here and now, so that the port is free when shutdown() returns.

@@ -77,6 +77,23 @@ std::vector<option> of_tls(member_options& m) {
   };
 }
 
+std::vector<option> of_api(api_port_options& a) {
+  return {
+      {"api_address", &a.address, "host:port at which the public messages are served as JSON",
+       programs},
+      {"api_token_file", path_variable{&a.token_file},
+       "file with a bearer token on each line; without it, api_address must be one of loopback",
+       programs},
+      {"api_tls_cert", path_variable{&a.tls_cert}, "PEM file with a certificate for HTTPS there",
+       programs},
+      {"api_tls_key", path_variable{&a.tls_key}, "PEM file with the key of that certificate",
+       programs},
+      {"api_max_connections", &a.max_connections,
+       "limit of the connections there; they also get at most a quarter of the file descriptors",
+       programs},
+  };
+}
+
 std::vector<option> of_timing(option_values& v) {
   auto& c = v.member.node;
   return {
@@ -222,6 +239,7 @@ std::vector<section> option_table(option_values& values) {
   return {{"Identity and cluster", "formation.md", of_place(m)},
           {"Network", "networks.md", of_network(values)},
           {"TLS", "security.md#tls", of_tls(m)},
+          {"HTTP and JSON", "http.md", of_api(m.api)},
           {"Timing", "guarantees.md#failover", of_timing(values)},
           {"Limits", "sizing.md", of_limits(m.node.limits)},
           {"Snapshots and the log", "sizing.md#disk", of_snapshots(m.node)},

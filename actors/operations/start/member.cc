@@ -228,6 +228,8 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_option
                                   std::shared_ptr<machine> machine) {
   if (!options.check_against.empty())
     return invalid("check-against", "is only for replicated actors and hosts of groups");
+  if (!options.api.address.empty())
+    return invalid("api-address", "is only for replicated actors and entities");
   TROUPE_TRY(prepare_start(system, options));
   TROUPE_TRY_LET(auto setup, setup_of(system, options));
   TROUPE_TRY_LET(setup.storage, open_log(setup));

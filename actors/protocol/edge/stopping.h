@@ -1,6 +1,7 @@
 // The steps of shutdown() that a node and a host share.
 #pragma once
 
+#include <functional>
 #include <span>
 
 #include "proto/ids.h"
@@ -8,6 +9,12 @@
 namespace troupe {
 
 class raft;
+
+// Runs first, while the node or host still serves. It is set before any other thread has the
+// handle.
+struct shutdown_hook {
+  std::function<void(duration timeout)> run = [](duration /*timeout*/) {};
+};
 
 // So that the next program need not replay the log. Blocks for at most `timeout`, and
 // node_config::stop_snapshot_timeout.

@@ -250,6 +250,7 @@ void raft::stop() { caf::anon_send_exit(p_->server, caf::exit_reason::user_shutd
 
 bool raft::shutdown(duration patience) {
   const auto until = std::chrono::steady_clock::now() + bounded(patience);
+  extension<shutdown_hook>().run(patience / 8);
   hand_over(patience / 2);
   if (!p_->board->ended() && compat::has_threads(*p_->system))
     take_last_snapshots({this, 1}, patience / 4);

@@ -88,6 +88,7 @@ class actor_format final : public command_format {
     if (own->is<own_request::retry_failures>()) return "retry-failures";
     if (own->is<own_request::drop_failure>()) return "drop-failure";
     if (own->is<own_request::failures>()) return "failures";
+    if (own->is<own_request::entity>()) return "entity";
     // Another cluster's actor is a client of the one that it calls. Only shards call a shard.
     const bool is_of_courier =
         own->is<own_request::responses, own_request::acknowledge, own_request::name_life,

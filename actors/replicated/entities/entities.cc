@@ -4,8 +4,10 @@
 #include <atomic>
 
 #include "absl/strings/str_cat.h"
+#include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/entities/key_router.h"
 #include "actors/replicated/entities/shard_machine.h"
+#include "actors/runtime/compat/errors.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
@@ -24,6 +26,22 @@ absl::StatusOr<caf::actor> connect_to_all(size_t shards, std::shared_ptr<void> k
   return route_by_key(std::move(fronts), std::move(kept));
 }
 
+absl::Status add_entities_to_api(const actor_description& shard, const group_host& host,
+                                 const std::string& /*kind*/, api_port& to) {
+  std::vector<encoded_front> fronts;
+  while (fronts.size() < shards_of_kind(shard.types.state_name))
+    fronts.emplace_back(
+        shard, front_options_for(host, group_of_shard(fronts.size()), host.request_timeout()));
+  const auto find = [fronts](const std::string& key) -> absl::StatusOr<api_target> {
+    if (const auto why = check_key(key))
+      return absl::InvalidArgumentError(compat::to_plain(why).text);
+    // The first fields of request_to: the key, and no calling entity.
+    return api_target{fronts[shard_of(key, fronts.size())],
+                      codec::encode(std::pair(key, entity_id()))};
+  };
+  return add_public_messages(shard, {.key_name = "key", .find = find}, to);
+}
+
 }  // namespace
 
 group_kind kind_of(const actor_description& shard) {
@@ -39,6 +57,7 @@ group_kind kind_of(const actor_description& shard) {
     memory->watch(group, node);
     start_couriers(group, node);
   };
+  kind.add_to_api = std::bind_front(add_entities_to_api, std::cref(shard));
   return kind;
 }
 

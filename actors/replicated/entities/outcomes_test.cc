@@ -378,5 +378,24 @@ TEST_F(outcomes_test, a_far_timer_saturates_but_wraps_around_in_a_log_of_request
   EXPECT_EQ(read("a"), "1");
 }
 
+TEST(entity_report_test, has_the_state_and_only_the_timers_and_calls_of_that_entity) {
+  local_shard shard(shard_description<counter>(), log_time(1000));
+  shard.write(entry_for_entity<counter>("a", plan{.add = 2, .to = {"b"}, .pay = 7}));
+  shard.write(entry_for_entity<counter>("b", plan{.delay_ms = 5, .later = std::vector<plan>(101)}));
+  const auto report_of = [&](const std::string& key) {
+    const auto names = codec::encode(std::pair(std::string("counter"), key));
+    return value_in_result<entity_report>(shard.read(bytes_of({own_request::entity{}, names})))
+        ->json;
+  };
+  EXPECT_EQ(report_of("a"),
+            R"({"type":"samples::counter","key":"a","shard":"","state":{"total":2,"padding":""},)"
+            R"("timers":{"count":0,"first":[]},"calls":{"count":1,"first":[{"id":1,"to":"b",)"
+            R"("name":"samples::counter/samples::add","message":{"n":7}}]}})");
+  const auto other = report_of("b");
+  EXPECT_NE(other.find(R"("timers":{"count":101,"first":[{"id":2,"due_ms":1005,)"), other.npos);
+  EXPECT_EQ(other.find(R"("id":102)"), other.npos);
+  EXPECT_TRUE(other.ends_with(R"("calls":{"count":0,"first":[]}})"));
+}
+
 }  // namespace
 }  // namespace troupe::entity_detail

@@ -161,6 +161,7 @@ class shard {
     using result = typename handler_of<E, M>::stored_value;
     add_wrapper<E, M, request, result>(p, handler_of<E, M>::is_read ? kind::read : kind::write);
     p.builder().add_client_message(log_name_of<request>());
+    p.builder().add_if_public<E, M, request>();
     p.builder().add_call(response_maker<request, result>::describe());
     p.add_handler(id_of<request>(), id_of<E>(), {run<E, request, false>});
     add_wrapper<E, M, response_to<E, M>>(p, kind::response).error_in = [](std::string_view body) {

@@ -5,6 +5,7 @@
 
 #include "actors/replicated/actor_machine.h"
 #include "actors/replicated/entities/due_work.h"
+#include "actors/replicated/entities/entity_report.h"
 #include "actors/replicated/entities/evaluation.h"
 #include "actors/replicated/entities/shard_state.h"
 #include "storage/try.h"
@@ -73,6 +74,7 @@ class shard_machine final : public actor_machine {
   std::string apply_outcomes(std::string_view payload) override;
   entity_version_ranges entity_versions_in_use() const override;
   entity_failures failures() const override;
+  entity_report report_of(std::string_view type_and_key) const override;
 
   frames make_outcomes(moment now, frames_view commands);
   std::optional<std::string> evaluate_own(evaluation& e, const own_entry& entry);
@@ -223,6 +225,13 @@ entity_version_ranges shard_machine::entity_versions_in_use() const {
     for (const auto& [name, version] : agreed->entity_versions)
       used[name] = {store_.table_of(id_of_name(name))->oldest_stored_version(), version};
   return used;
+}
+
+entity_report shard_machine::report_of(std::string_view type_and_key) const {
+  using names = std::pair<std::string, std::string>;
+  const auto [type, key] = codec::decode<names>(type_and_key).value_or(names());
+  const auto made = report_entity(store_, type, key);
+  return {made.value_or(""), std::string(made.status().message())};
 }
 
 entity_failures shard_machine::failures() const {

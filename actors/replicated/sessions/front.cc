@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/protocol/messages/lifetime.h"
+#include "actors/replicated/types/entries.h"
 #include "actors/runtime/compat/monitor_owner.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
@@ -13,6 +14,11 @@ namespace troupe {
 namespace {
 
 constexpr std::chrono::seconds deadline_check_interval(1);
+
+bool is_of_kind(const compat::content& m, const request_kind& kind) {
+  if (kind.matches != nullptr) return kind.matches(m);
+  return m.match_elements<std::string>() && type_of_entry(m.get_as<std::string>(0)) == kind.type;
+}
 
 }  // namespace
 
@@ -73,7 +79,7 @@ caf::resumable::resume_result front::resume(compat::context* where, size_t max_m
 // mailbox are handled before `wake`, and so share a bundle.
 bool front::on_request(const compat::content& message) {
   const auto kind =
-      std::ranges::find_if(options_.kinds, [&](const auto& k) { return k.matches(message); });
+      std::ranges::find_if(options_.kinds, [&](const auto& k) { return is_of_kind(message, k); });
   if (kind == options_.kinds.end()) return false;
   const auto now = wake_sent_at_ ? *wake_sent_at_ : clock().now();
   const auto sender = wrapper_ && !kind->is_read ? wrapper_->number_of(current_sender()) : 0;

@@ -64,6 +64,13 @@ struct actor_description {
   // Further timers that are due wait for the next batch of the log, so that they stall no request.
   size_t max_timers_per_batch = SIZE_MAX;
   bool is_shard = false;  // of entities, so its log has outcomes
+
+  struct public_message {
+    type_hash id = 0;
+    std::string type, name;  // the log names of the struct or entity, and of the message
+    machine_version since;
+  };
+  std::vector<public_message> public_messages = {};
 };
 
 // What a handler's `effects` are made of.

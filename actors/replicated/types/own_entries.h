@@ -58,6 +58,12 @@ struct entity_failures {
   friend auto inspect(auto& f, entity_failures& x) { return f(x.count, x.oldest); }
 };
 
+struct entity_report {
+  std::string json, error = {};  // one of them is empty
+
+  friend auto inspect(auto& f, entity_report& r) { return f(r.json, r.error); }
+};
+
 std::string result_with(const auto& value) { return value_follows + codec::encode(value); }
 
 // Decodes the value of a result. Returns nullopt for an error, and for the answer to an unknown

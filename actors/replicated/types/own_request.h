@@ -67,14 +67,18 @@ struct drop_failure {
   uint64_t id = 0;
 };
 
+// A query with the name of a type and a key, for an entity_report.
+struct entity {};
+
 // Malformed, or of a later release. As a command it is skipped.
 struct unknown {};
 
 // The log stores the position in this list, so a new request goes just before `unknown`.
-using any = std::variant<known_messages, outputs, acknowledge, description, types, refused,
-                         pending_calls, calls, responses, news, report, decision, last_decision,
-                         requirements, name_life, waiting_calls, fail_calls, pause_calls, members,
-                         due_work, outcomes, failures, retry_failures, drop_failure, unknown>;
+using any =
+    std::variant<known_messages, outputs, acknowledge, description, types, refused, pending_calls,
+                 calls, responses, news, report, decision, last_decision, requirements, name_life,
+                 waiting_calls, fail_calls, pause_calls, members, due_work, outcomes, failures,
+                 retry_failures, drop_failure, entity, unknown>;
 
 }  // namespace own_request
 

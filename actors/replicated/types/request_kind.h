@@ -22,6 +22,7 @@ struct request_result {
 };
 
 struct request_kind {
+  // Null: the message is a std::string with a whole entry of `type`.
   bool (*matches)(const compat::content& message) = nullptr;
   bool is_read = false;
   // Appends the message's commands or queries to `out`. Returns a tag for request_result, or

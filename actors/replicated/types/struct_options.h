@@ -94,6 +94,15 @@ constexpr auto retired_of() {
     return types<>();
 }
 
+// Those of its `messages` that the API port serves.
+template <class T>
+constexpr auto public_messages_of() {
+  if constexpr (requires { requires is_type_list<typename T::public_messages>; })
+    return typename T::public_messages();
+  else
+    return types<>();
+}
+
 // The receiver gets `(life, id, output)` in place of `(id, output)`.
 template <class T>
 concept has_life_in_outputs = requires {

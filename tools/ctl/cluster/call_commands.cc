@@ -1,5 +1,7 @@
 // Commands about the calls that a replicated actor has made to others, and that still wait, and
 // about the timers and responses of entities that keep failing.
+#include "tools/ctl/cluster/call_commands.h"
+
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -25,16 +27,6 @@ absl::Status check_has_calls(session& s) {
 template <class Request>
 std::optional<outcome> ask_actor(session& s, const Request& m) {
   return ask_until_led(s, [&] { return s.node.ask<outcome>(m, s.chosen.patience); });
-}
-
-template <class Result>
-absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
-  TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, read{{}, only(query)});
-  if (!answer || answer->results.empty())
-    return absl::UnavailableError("no leader answered in time");
-  if (auto all = value_in_result<Result>(*answer->results.begin())) return *std::move(all);
-  return absl::FailedPreconditionError(unknown_request);
 }
 
 // Proposes a request whose result is a count. `listing` is the command that shows its effect.
@@ -136,6 +128,16 @@ absl::StatusOr<action> parse_drop_failure(words args) {
 }
 
 }  // namespace
+
+absl::StatusOr<std::string> result_of_query(session& s, const own_entry& query) {
+  TROUPE_TRY(check_has_calls(s));
+  const auto answer = ask_actor(s, read{{}, only(query)});
+  if (answer && answer->code == raft_errc::not_allowed)
+    return absl::PermissionDeniedError("only an operator's certificate may do that");
+  if (!answer || answer->results.empty())
+    return absl::UnavailableError("no leader answered in time");
+  return std::string(*answer->results.begin());
+}
 
 std::span<const command> call_commands() {
   static constexpr command all[] = {

@@ -67,8 +67,9 @@ class remote_node {
         .receive([&](Reply& reply) { answer = std::move(reply); },
                  [&](const caf::error& e) {
                    if constexpr (requires { answer->code; })
-                     if (code_of(e, raft_errc::none) == raft_errc::invalid)
-                       answer.emplace().code = raft_errc::invalid;
+                     if (const auto code = code_of(e, raft_errc::none);
+                         code == raft_errc::invalid || code == raft_errc::not_allowed)
+                       answer.emplace().code = code;
                  });
     return answer;
   }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tools/flags/text_file.h"
+#include "storage/env/text_file.h"
 #include "tools/resp/text.h"
 
 namespace troupe::redis {
@@ -25,7 +25,7 @@ absl::Status refused(const std::string& why) { return absl::InvalidArgumentError
 absl::StatusOr<std::shared_ptr<const users>> users::parse(std::string_view file) {
   if (file.size() > max_bytes)
     return refused("the file is longer than " + std::to_string(max_bytes) + " bytes");
-  const auto text = tools::decode_text(std::string(file));
+  const auto text = storage::decode_text(std::string(file));
   if (!text.ok()) return text.status();
   file = *text;
   auto parsed = std::make_shared<users>();
@@ -45,8 +45,8 @@ std::string users::add(std::string_view line) {
     return "it is longer than " + std::to_string(max_line_bytes) + " bytes";
   if (std::ranges::any_of(line, is_strange))
     return "it has control characters; save the file as plain text in UTF-8";
-  const auto trimmed = tools::trim_spaces({line.data(), line.size()});
-  if (trimmed.empty() || tools::is_comment(trimmed)) return {};
+  const auto trimmed = storage::trim_spaces({line.data(), line.size()});
+  if (trimmed.empty() || storage::is_comment(trimmed)) return {};
   line = {trimmed.data(), trimmed.size()};
   const std::string_view first = next_word(line, spaces);
   const std::string name(next_word(line, spaces));

@@ -138,10 +138,11 @@ struct generic {
 };
 
 // warned: version is ignored; `migrate` never; `retired`; own snapshots; `begin_digest`
-// warned: stays empty; point.*no message; tied.*no message
+// warned: stays empty; point.*no message; tied.*no message; not served
 struct wrong_actor {
   using messages = troupe::types<tag>;
   using retired = tag;
+  using public_messages = troupe::types<point>;
   static constexpr troupe::version_range version{0, 1};
   troupe::group_identity own_group;
 

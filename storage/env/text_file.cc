@@ -1,4 +1,4 @@
-#include "tools/flags/text_file.h"
+#include "storage/env/text_file.h"
 
 #include <iconv.h>
 
@@ -14,7 +14,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 
-namespace troupe::tools {
+namespace troupe::storage {
 namespace {
 
 absl::StatusOr<std::string> from_utf16(std::string in, const char* encoding) {
@@ -81,4 +81,4 @@ bool is_comment(absl::string_view text) {
   return absl::StartsWith(text, "#") || absl::StartsWith(text, ";");
 }
 
-}  // namespace troupe::tools
+}  // namespace troupe::storage

@@ -1,4 +1,4 @@
-// A file of lines, however an editor has saved it: the configuration, and the users.
+// A file of lines, however an editor has saved it: a configuration, users or tokens.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 
-namespace troupe::tools {
+namespace troupe::storage {
 
 // Returns one byte more than `max_bytes` if the file is longer. An error does not name the path.
 absl::StatusOr<std::string> read_bounded_file(const std::string& path, size_t max_bytes);
@@ -18,4 +18,4 @@ absl::StatusOr<std::string> decode_text(const std::string& bytes);
 absl::string_view trim_spaces(absl::string_view text);
 bool is_comment(absl::string_view text);
 
-}  // namespace troupe::tools
+}  // namespace troupe::storage

@@ -1,0 +1,30 @@
+// One public message, as the API port sees it.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "actors/operations/http/listener.h"
+
+namespace troupe {
+
+struct api_operation {
+  // What its request and result are called among the `schemas`.
+  std::string schema_name() const;
+  std::string result_schema_name() const { return schema_name() + ".result"; }
+
+  // Its path is /TYPE/KEY/MESSAGE, or /TYPE/MESSAGE if `key_name` is empty.
+  std::string type, key_name, message;
+  bool is_read = false;
+  std::string schemas = "{}";  // JSON, for the components of OpenAPI
+  // Runs in the port's thread, and must not block.
+  std::function<void(const std::string& key, const std::string& body, http::responder respond)>
+      call = {};
+};
+
+enum class api_effect : uint8_t { none, possible };
+
+// Every error of the port has this form. `why` may have any bytes.
+http::reply api_error(int status, const std::string& why, api_effect effect = api_effect::none);
+
+}  // namespace troupe

@@ -1,0 +1,198 @@
+#include "actors/operations/api/api_port.h"
+
+#include <netinet/in.h>
+
+#include <algorithm>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "actors/network/sockets.h"
+#include "actors/operations/api/openapi.h"
+#include "actors/operations/service/periodic.h"
+#include "actors/protocol/messages/patience.h"
+#include "proto/trace.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+constexpr char document_path[] = "/openapi.json";
+
+absl::Status wrong_api_option(const char* name, const auto&... why) {
+  return absl::InvalidArgumentError(absl::StrCat(name, ": ", why...));
+}
+
+// The socket decides, since a name may resolve to any address.
+bool is_bound_to_loopback(const socket_holder& socket) {
+  union {
+    sockaddr any;
+    sockaddr_in v4;
+    sockaddr_in6 v6;
+  } own{};
+  socklen_t size = sizeof own;
+  if (::getsockname(socket.get(), &own.any, &size) != 0) return false;
+  return own.any.sa_family == AF_INET ? ntohl(own.v4.sin_addr.s_addr) >> 24 == IN_LOOPBACKNET
+                                      : IN6_IS_ADDR_LOOPBACK(&own.v6.sin6_addr);
+}
+
+// Null without a certificate.
+absl::StatusOr<std::shared_ptr<tls_settings>> load_api_certificate(const api_port_options& o) {
+  if (o.tls_cert.empty() != o.tls_key.empty())
+    return wrong_api_option("api-tls-cert", "goes with api-tls-key");
+  if (o.tls_cert.empty()) return nullptr;
+  auto tls = tls_settings::load({o.tls_cert, o.tls_key, ""});
+  if (!tls.ok()) return wrong_api_option("api-tls-cert", tls.status().message());
+  if (const auto why = (*tls)->server_fault(); !why.empty())
+    TROUPE_EVENT(warn) << "api-tls-cert: clients will refuse it: " << why;
+  TROUPE_TRY(service::start_threads([&] { tls_settings::keep_fresh(*tls); }));
+  return tls;
+}
+
+http::reply with_header(http::reply made, const char* line) {
+  absl::StrAppend(&made.headers, line, "\r\n");
+  return made;
+}
+
+}  // namespace
+
+// -- the start ------------------------------------------------------------------------------------
+
+absl::StatusOr<std::shared_ptr<api_port>> api_port::open(const member_options& options) {
+  if (options.api.address.empty()) return nullptr;
+  auto port = std::make_shared<api_port>();
+  if (!options.api.token_file.empty()) TROUPE_TRY(port->read_tokens(options.api.token_file));
+  TROUPE_TRY(port->listen(options));
+  return port;
+}
+
+absl::Status api_port::read_tokens(const std::string& path) {
+  tokens_ = std::make_shared<token_file>(path);
+  const auto read = tokens_->read();
+  if (tokens_->empty())
+    return wrong_api_option("api-token-file", read.ok() ? "has no token" : read.message());
+  return service::start_threads([this] { token_file::keep_fresh(tokens_); });
+}
+
+absl::Status api_port::listen(const member_options& options) {
+  constexpr std::chrono::seconds timeout(10);
+  // Above the minute of common load balancers, so that those close an idle connection first.
+  constexpr std::chrono::seconds idle_timeout(75);
+  const auto& o = options.api;
+  const auto at = parse_endpoint(o.address);
+  if (!at || at->port == 0)
+    return wrong_api_option("api-address", "'", o.address, "' is not HOST:PORT");
+  if (o.max_connections == 0) return wrong_api_option("api-max-connections", "must be at least 1");
+  own_name_ = at->host;
+  TROUPE_TRY_LET(const auto tls, load_api_certificate(o));
+  auto socket = listen_on(*at);
+  if (!socket.ok())
+    return absl::UnavailableError(
+        absl::StrCat("api-address: cannot listen on ", o.address, ": ", socket.status().message()));
+  if (!is_bound_to_loopback(**socket)) {
+    if (!tokens_)
+      return wrong_api_option("api-address", "without api-token-file it must be a loopback ",
+                              "address, such as 127.0.0.1");
+    if (!tls) TROUPE_EVENT(warn) << "without api-tls-cert, the API's tokens travel unencrypted";
+  }
+  const http::listener_options limits{.tls = tls,
+                                      .max_connections = o.max_connections,
+                                      .max_body_bytes = 1 << 20,
+                                      .timeout = timeout,
+                                      .handler_timeout = bounded(options.request_timeout) + timeout,
+                                      .idle_timeout = idle_timeout};
+  TROUPE_TRY_LET(listener_, http::listener::start(*std::move(socket), limits, *this));
+  TROUPE_EVENT(info) << "the API port listens on " << o.address;
+  return absl::OkStatus();
+}
+
+absl::Status api_port::add(api_operation operation) {
+  const auto name = operation.schema_name();
+  if (std::ranges::count(operations_, name, &api_operation::schema_name) != 0)
+    return wrong_api_option("api-address", "two public messages have the name ", name,
+                            ", since namespaces do not count");
+  positions_[{operation.type, operation.message}] = operations_.size();
+  operations_.push_back(std::move(operation));
+  return absl::OkStatus();
+}
+
+absl::Status api_port::serve(const caf::actor& root, shutdown_hook& hook) {
+  if (operations_.empty())
+    return wrong_api_option("api-address", "no type of this program has `public_messages`");
+  document_ = openapi_document(operations_, tokens_ != nullptr);
+  serves_ = true;
+  hook.run = [weak = weak_from_this()](duration timeout) {
+    if (const auto port = weak.lock()) port->listener_->drain(timeout);
+  };
+  root->attach_functor([port = shared_from_this()]() mutable { port = nullptr; });
+  return absl::OkStatus();
+}
+
+// -- requests -------------------------------------------------------------------------------------
+
+std::optional<http::reply> api_port::check(const http::request& head) {
+  if (auto refused = check_caller(head)) return refused;
+  if (!serves_) return api_error(503, "the service is starting");
+  if (head.path == document_path) {
+    if (head.method == "GET" || head.method == "HEAD") return std::nullopt;
+    return with_header(api_error(405, "use GET"), "Allow: GET, HEAD");
+  }
+  if (head.method != "POST")
+    return with_header(api_error(405, "send a message with POST; /openapi.json lists them"),
+                       "Allow: POST");
+  // Ignoring any of these would do something else than the caller has asked for.
+  if (!head.query.empty()) return api_error(400, "the fields belong in the body, not after a '?'");
+  if (const auto coding = head.header("content-encoding");
+      !coding.empty() && !absl::EqualsIgnoreCase(coding, "identity"))
+    return api_error(415, "the body must have no Content-Encoding");
+  if (head.headers.contains("idempotency-key"))
+    return api_error(501, "Idempotency-Key is not supported");
+  return std::nullopt;
+}
+
+// Any page may have a browser send a POST to loopback, but only with its Origin, and with no token.
+std::optional<http::reply> api_port::check_caller(const http::request& head) const {
+  if (tokens_) {
+    if (tokens_->accepts(head.header("authorization"))) return std::nullopt;
+    return with_header(api_error(401, "send a valid token as `Authorization: Bearer TOKEN`"),
+                       "WWW-Authenticate: Bearer");
+  }
+  if (http::may_be_of_web_site(head.host) && !absl::EqualsIgnoreCase(head.host, own_name_))
+    return api_error(421, "without api-token-file, use an IP address or `localhost`");
+  if (const auto site = head.header("sec-fetch-site");
+      head.headers.contains("origin") || (!site.empty() && site != "none"))
+    return api_error(403, "without api-token-file, no web page may use this port");
+  return std::nullopt;
+}
+
+http::handler::pending api_port::handle(http::request whole, http::responder respond) {
+  route(whole, std::move(respond));
+  return {};
+}
+
+void api_port::route(const http::request& r, http::responder respond) const {
+  if (r.path == document_path) return respond({{200, document_, "application/json"}});
+  std::vector<std::string> parts = absl::StrSplit(r.path, '/');
+  for (auto& part : parts) {
+    auto decoded = http::percent_decoded(part);
+    if (!decoded) return respond(api_error(400, "a '%' in the path is written as %25"));
+    part = *std::move(decoded);
+  }
+  const bool has_names = parts.size() >= 3 && parts[0].empty();
+  const auto found = has_names ? positions_.find({parts[1], parts.back()}) : positions_.end();
+  if (found == positions_.end())
+    return respond(api_error(404, "there is no such public message; /openapi.json lists them"));
+  const auto& o = operations_[found->second];
+  const bool has_key = !o.key_name.empty();
+  if (parts.size() != (has_key ? 4 : 3))
+    return respond(api_error(
+        404, absl::StrCat("the path is /", o.type, has_key ? "/{" + o.key_name + "}/" : "/",
+                          o.message, has_key ? ", with %2F for a '/' in the " + o.key_name : "")));
+  o.call(has_key ? parts[2] : "", r.body, std::move(respond));
+}
+
+http::reply api_port::refusal(int status, const std::string& why) const {
+  return api_error(status, why);
+}
+
+}  // namespace troupe

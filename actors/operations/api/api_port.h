@@ -1,0 +1,49 @@
+// The port of api-address: who may use it, and which operation a request is for.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "actors/member_options.h"
+#include "actors/operations/api/api_operation.h"
+#include "actors/operations/api/token_file.h"
+#include "actors/protocol/edge/stopping.h"
+#include "caf/actor.hpp"
+
+namespace troupe {
+
+class api_port final : http::handler, public std::enable_shared_from_this<api_port> {
+ public:
+  // Null if the options ask for no port. Call it before the node starts, so that a wrong option
+  // shows at once. The port answers 503 until serve().
+  static absl::StatusOr<std::shared_ptr<api_port>> open(const member_options& options);
+
+  absl::Status add(api_operation operation);
+  // The port closes when `root` exits. `hook` is that of its node or host.
+  absl::Status serve(const caf::actor& root, shutdown_hook& hook);
+
+ private:
+  absl::Status listen(const member_options& options);
+  absl::Status read_tokens(const std::string& path);
+
+  std::optional<http::reply> check(const http::request& head) override;
+  std::optional<http::reply> check_caller(const http::request& head) const;
+  pending handle(http::request whole, http::responder respond) override;
+  void route(const http::request& r, http::responder respond) const;
+  http::reply refusal(int status, const std::string& why) const override;
+
+  // These three do not change once it serves.
+  std::vector<api_operation> operations_;
+  std::map<std::pair<std::string, std::string>, size_t> positions_;  // by type and message
+  std::string document_;
+  std::atomic<bool> serves_ = false;
+
+  std::string own_name_;
+  std::shared_ptr<token_file> tokens_;  // may be null
+  std::unique_ptr<http::listener> listener_;
+};
+
+}  // namespace troupe

@@ -1,0 +1,235 @@
+#include "actors/operations/http/connection.h"
+
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+
+namespace troupe::http {
+
+connection::connection(tcp_socket socket, connection_set& all)
+    : all_(all),
+      socket_(std::move(socket)),
+      tls_(all.options.tls ? all.options.tls->accept() : nullptr),
+      timer_(socket_.get_executor()) {}
+
+void connection::start() {
+  ++all_.open;
+  enter(phase::idle, all_.options.timeout);
+  watch_deadline();
+  read();
+}
+
+void connection::evict() { close_with(503, "there are too many connections"); }
+
+// -- phases and limits ----------------------------------------------------------------------------
+
+void connection::enter(phase next, duration timeout, const void* wait_queue) {
+  const auto has_request = [this] { return phase_ > phase::idle && phase_ < phase::closing; };
+  const int before = has_request() ? 1 : 0;
+  phase_ = next;
+  all_.with_request += (has_request() ? 1 : 0) - before;
+  deadline_ = std::chrono::steady_clock::now() + timeout;
+  if (next == phase::responding) return;  // it keeps its place, if it has one
+  if (queue_ != nullptr) queue_->erase(place_);
+  const bool is_evictable = next == phase::handling ? wait_queue != nullptr : next != phase::closed;
+  queue_ = is_evictable ? &all_.evictable[wait_queue] : nullptr;
+  if (is_evictable) place_ = queue_->insert(queue_->end(), this);
+}
+
+// No new deadline is nearer than options.timeout, so a request need not set the timer again.
+void connection::watch_deadline() {
+  if (phase_ == phase::closed) return;
+  const auto now = std::chrono::steady_clock::now();
+  if (now >= deadline_)
+    return phase_ == phase::receiving ? close_with(408, "the request did not arrive in time")
+                                      : close();
+  timer_.expires_at(std::min(deadline_, now + all_.options.timeout));
+  timer_.async_wait([self = shared_from_this()](const error_code&) { self->watch_deadline(); });
+}
+
+void connection::count_bytes() {
+  const size_t bytes =
+      phase_ == phase::closed ? 0 : output_.size() + (parser_ ? parser_->get().body().size() : 0);
+  all_.buffered_bytes += bytes - std::exchange(counted_bytes_, bytes);
+}
+
+void connection::close() {
+  if (phase_ == phase::closed) return;
+  enter(phase::closed, {});
+  count_bytes();
+  job_ = nullptr;
+  timer_.cancel();
+  const tcp_socket closed = std::move(socket_);
+  --all_.open;
+}
+
+void connection::close_with(int status, const std::string& why) {
+  if (phase_ < phase::responding && output_.empty()) {
+    stays_open_ = false;
+    add_response(all_.to.refusal(status, why));
+    ::send(socket_.native_handle(), output_.data(), output_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  }
+  close();
+}
+
+// -- the request ----------------------------------------------------------------------------------
+
+void connection::read() {
+  socket_.async_read_some(asio::buffer(piece_),
+                          [this, self = shared_from_this()](const error_code& error, size_t size) {
+                            if (error || phase_ == phase::closed) return close();
+                            on_read({piece_.data(), size});
+                          });
+}
+
+void connection::on_read(std::string_view bytes) {
+  if (phase_ == phase::closing) return read();
+  if (!tls_) {
+    input_.insert(input_.end(), bytes.begin(), bytes.end());
+  } else if (!tls_->receive(bytes, input_, output_).ok()) {
+    enter(phase::responding, all_.options.timeout);  // with the alert
+    return flush();
+  }
+  parse();
+}
+
+void connection::parse() {
+  if (!parser_) {
+    // Some clients end a body with a line break that its length does not count.
+    const auto is_text = [](char c) { return c != '\r' && c != '\n'; };
+    input_.erase(input_.begin(), std::ranges::find_if(input_, is_text));
+    if (input_.empty()) return flush();
+    parser_.emplace().header_limit(listener_options::max_head_bytes);
+    parser_->body_limit(all_.options.max_body_bytes);
+    head_bytes_ = 0;
+    enter(phase::receiving, all_.options.timeout);
+  }
+  for (error_code error; !error && !input_.empty();) {
+    const bool is_in_head = !parser_->is_header_done();
+    const auto taken = parser_->put(asio::const_buffer(asio::buffer(input_)), error);
+    input_.erase(input_.begin(), input_.begin() + static_cast<ptrdiff_t>(taken));
+    if (is_in_head) head_bytes_ += taken;
+    // Beast's own limit counts neither the lines that it has taken, nor those between chunks.
+    if (head_bytes_ + (error ? input_.size() : 0) > listener_options::max_head_bytes &&
+        error != beast::error::body_limit)
+      error = beast::error::header_limit;
+    if (error && error != beast::error::need_more) return respond(refusal_for(error));
+    if (is_in_head && parser_->is_header_done())
+      if (const auto refusal = on_head()) return respond(*refusal);
+    count_bytes();
+    if (all_.is_full())
+      return respond(all_.to.refusal(503, "too many bytes of other requests are under way"));
+    if (parser_->is_done()) return dispatch();
+  }
+  flush();
+}
+
+std::optional<reply> connection::on_head() {
+  const auto& head = parser_->get();
+  request_ = {std::string(head.method_string())};
+  for (const auto& field : head) {
+    auto& value = request_.headers[absl::AsciiStrToLower(std::string(field.name_string()))];
+    value.append(value.empty() ? "" : ",").append(field.value().data(), field.value().size());
+  }
+  wants_only_head_ = request_.method == "HEAD";
+  if (!set_target(std::string(head.target()), request_))
+    return all_.to.refusal(400, "the request names several hosts");
+  // A proxy could find the end of such a body elsewhere.
+  if (request_.headers.contains("transfer-encoding") &&
+      !absl::EqualsIgnoreCase(request_.header("transfer-encoding"), "chunked"))
+    return all_.to.refusal(400, "the only Transfer-Encoding is chunked");
+  if (auto refusal = all_.to.check(request_)) return refusal;
+  const bool is_http_1_0 = head.version() == 10;
+  if (is_http_1_0 && request_.method == "POST" && !request_.headers.contains("content-length"))
+    return all_.to.refusal(411, "in HTTP/1.0, a POST needs a Content-Length");
+  if (!is_http_1_0 && absl::EqualsIgnoreCase(request_.header("expect"), "100-continue"))
+    add_output("HTTP/1.1 100 Continue\r\n\r\n");
+  return std::nullopt;
+}
+
+reply connection::refusal_for(const error_code& error) const {
+  if (error == beast::error::body_limit)
+    return all_.to.refusal(
+        413, absl::StrCat("a body has at most ", all_.options.max_body_bytes, " bytes"));
+  if (error == beast::error::header_limit)
+    return all_.to.refusal(
+        431, absl::StrCat("the headers have at most ", listener_options::max_head_bytes, " bytes"));
+  return all_.to.refusal(400, "the request is no valid HTTP/1: " + error.message());
+}
+
+void connection::dispatch() {
+  stays_open_ = parser_->keep_alive() && all_.options.idle_timeout > duration();
+  request_.body = std::move(parser_->get().body());
+  parser_.reset();  // the body counts until the response
+  auto post_reply = [access = all_.access, weak = weak_from_this()](reply made) {
+    const std::lock_guard lock(access->mutex);
+    if (access->loop == nullptr) return;
+    asio::post(*access->loop, [weak, r = std::move(made)] {
+      if (const auto self = weak.lock(); self && self->phase_ == phase::handling) self->respond(r);
+    });
+  };
+  auto pending = all_.to.handle(std::exchange(request_, {}), std::move(post_reply));
+  job_ = std::move(pending.job);
+  enter(phase::handling, all_.options.handler_timeout, pending.wait_queue);
+}
+
+// -- the response ---------------------------------------------------------------------------------
+
+// A session that has failed adds nothing, and ends the connection at the next read.
+void connection::add_output(std::string_view plain) {
+  if (tls_) return tls_->send(plain, output_).IgnoreError();
+  output_.insert(output_.end(), plain.begin(), plain.end());
+}
+
+void connection::add_response(const reply& r) {
+  const auto& [status, body, type, policy] = r.content;
+  add_output(absl::StrCat(
+      "HTTP/1.1 ", status, " ", std::string(beast::obsolete_reason(beast::int_to_status(status))),
+      "\r\nCache-Control: no-store\r\nConnection: ", stays_open_ ? "keep-alive" : "close",
+      "\r\nContent-Length: ", body.size(), "\r\nContent-Security-Policy: ", policy,
+      "\r\nContent-Type: ", type,
+      "\r\nCross-Origin-Resource-Policy: same-origin\r\nX-Content-Type-Options: nosniff\r\n",
+      r.headers, "\r\n", std::exchange(wants_only_head_, false) ? absl::string_view() : body));
+  if (tls_ && !stays_open_) tls_->close(output_);
+}
+
+// The request may have had its effect, so a response that has no room cannot become a refusal.
+void connection::respond(const reply& r) {
+  if (r.content.body.size() > piece_.size() && all_.is_full()) return close();
+  if (all_.is_draining) stays_open_ = false;
+  parser_.reset();
+  job_ = nullptr;
+  enter(phase::responding, all_.options.timeout);
+  add_response(r);
+  flush();
+}
+
+void connection::flush() {
+  if (output_.empty()) return on_flushed();
+  count_bytes();
+  asio::async_write(socket_, asio::buffer(output_),
+                    [this, self = shared_from_this()](const error_code& error, size_t /*size*/) {
+                      if (error || phase_ == phase::closed) return close();
+                      output_ = std::vector<char>();
+                      count_bytes();
+                      on_flushed();
+                    });
+}
+
+void connection::on_flushed() {
+  if (phase_ != phase::responding) return read();
+  if (std::exchange(stays_open_, false)) {
+    enter(phase::idle, all_.options.idle_timeout);
+    return parse();
+  }
+  ::shutdown(socket_.native_handle(), SHUT_WR);
+  enter(phase::closing, all_.options.timeout);
+  read();
+}
+
+}  // namespace troupe::http

@@ -1,0 +1,94 @@
+// One connection of a listener: it reads a request, waits for the handler, writes the response, and
+// only then reads the next request.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <list>
+#include <map>
+#include <mutex>
+#include <vector>
+
+#include "actors/operations/http/boost.h"
+#include "actors/operations/http/listener.h"
+
+namespace troupe::http {
+
+class connection;
+
+// By this, other threads reach the event loop for as long as it exists.
+struct loop_access {
+  std::mutex mutex;
+  asio::io_context* loop = nullptr;
+};
+
+// What the connections of a listener share.
+struct connection_set {
+  bool is_full() const { return buffered_bytes > listener_options::max_buffered_bytes; }
+
+  const listener_options options;
+  handler& to;
+  const std::shared_ptr<loop_access> access = std::make_shared<loop_access>();
+  // Those that may be closed to make room, oldest first, by their wait queue. Those that wait for
+  // their client are under null.
+  std::map<const void*, std::list<connection*>> evictable = {};
+  size_t buffered_bytes = 0;
+  // Other threads use these three.
+  std::atomic<size_t> open = 0, with_request = 0;
+  std::atomic<bool> is_draining = false;
+};
+
+// Its pending operations own it.
+class connection : public std::enable_shared_from_this<connection> {
+ public:
+  connection(tcp_socket socket, connection_set& all);
+  void start();
+  // Closes it, and tells the client why if that needs no wait.
+  void evict();
+
+ private:
+  // A socket that is closed with unread bytes is reset, and the client may lose the response. So a
+  // `closing` connection reads until the client has closed its side.
+  enum class phase : uint8_t { idle, receiving, handling, responding, closing, closed };
+
+  void enter(phase next, duration timeout, const void* wait_queue = nullptr);
+  void watch_deadline();
+  void count_bytes();
+  void close();
+  void close_with(int status, const std::string& why);
+
+  void read();
+  void on_read(std::string_view bytes);
+  void parse();
+  std::optional<reply> on_head();
+  reply refusal_for(const error_code& error) const;
+  void dispatch();
+
+  void add_output(std::string_view plain);
+  void add_response(const reply& r);
+  void respond(const reply& r);
+  void flush();
+  void on_flushed();
+
+  connection_set& all_;
+  tcp_socket socket_;
+  const std::unique_ptr<tls_session> tls_;
+  phase phase_ = phase::closed;
+  asio::steady_timer timer_;
+  instant deadline_;
+  std::list<connection*>* queue_ = nullptr;  // in connection_set::evictable
+  std::list<connection*>::iterator place_;
+
+  std::array<char, 8192> piece_{};
+  std::vector<char> input_, output_;  // decrypted and not parsed; encrypted and not sent
+  size_t counted_bytes_ = 0;
+
+  // Of the current request.
+  std::optional<beast::request_parser<beast::string_body>> parser_;
+  size_t head_bytes_ = 0;
+  request request_;
+  bool wants_only_head_ = false, stays_open_ = false;
+  std::shared_ptr<void> job_;
+};
+
+}  // namespace troupe::http

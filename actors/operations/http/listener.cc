@@ -1,0 +1,117 @@
+#include "actors/operations/http/listener.h"
+
+#include <netinet/tcp.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <thread>
+
+#include "absl/strings/str_cat.h"
+#include "actors/operations/http/connection.h"
+#include "proto/trace.h"
+
+namespace troupe::http {
+namespace {
+
+class asio_listener final : public listener {
+ public:
+  asio_listener(socket_holder& socket, listener_options options, handler& to)
+      : all_{std::move(options), to} {
+    // A connection arrives together with its request, so a burst cannot evict it in between.
+    // But drain() would then miss one that a client has opened for later requests.
+    const int one = 1;
+    if (all_.options.idle_timeout == duration())
+      ::setsockopt(socket.get(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &one, sizeof one);
+    ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+    acceptor_.assign(asio::ip::tcp::v6(), socket.get());  // nothing here uses the family
+    socket.take();
+    acceptor_.non_blocking(true);
+    acceptor_.listen();  // a client that finds the backlog full retries only after a second
+    all_.access->loop = &loop_;
+    await_connection();
+    thread_ = std::jthread([this] { run(); });
+  }
+
+  ~asio_listener() override {
+    const std::lock_guard lock(all_.access->mutex);
+    all_.access->loop = nullptr;
+    loop_.stop();
+  }
+
+  // An idle connection gets a moment, since its next request may be under way.
+  void drain(duration timeout) override {
+    constexpr std::chrono::milliseconds for_idle(500), step(5);
+    all_.is_draining = true;
+    asio::post(loop_, [this] {
+      for (int left = SOMAXCONN; left > 0 && accept_one();) --left;
+      acceptor_.close();
+    });
+    const auto began = std::chrono::steady_clock::now();
+    for (duration waited{}; waited < timeout; waited = std::chrono::steady_clock::now() - began) {
+      std::this_thread::sleep_for(step);
+      if ((waited < for_idle ? all_.open : all_.with_request) == 0) return;
+    }
+  }
+
+ private:
+  // A connection whose step has thrown ends at its deadline.
+  void run() {
+    while (!loop_.stopped()) try {
+        loop_.run();
+      } catch (const std::exception& e) {
+        TROUPE_EVENT(warn) << "an HTTP connection has failed: " << e.what();
+      }
+  }
+
+  void await_connection() {
+    acceptor_.async_wait(asio::socket_base::wait_read, [this](const error_code& closed) {
+      if (closed) return;
+      await_connection();
+      // Without a descriptor the port stays readable.
+      if (!accept_one() && errno != EAGAIN)
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    });
+  }
+
+  // Asio's own accept would leave the socket open in the program's child processes.
+  bool accept_one() {
+    socket_holder accepted(
+        ::accept4(acceptor_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+    if (accepted.get() < 0) return false;
+    tcp_socket socket(loop_, asio::ip::tcp::v6(), accepted.get());
+    accepted.take();
+    std::make_shared<connection>(std::move(socket), all_)->start();
+    if (all_.open > max_connections()) evict_one();
+    return true;
+  }
+
+  size_t max_connections() const {
+    rlimit files{RLIM_INFINITY, RLIM_INFINITY};
+    ::getrlimit(RLIMIT_NOFILE, &files);
+    return std::min<size_t>(all_.options.max_connections, files.rlim_cur / 4);
+  }
+
+  // The oldest of the longest queue. That is the new connection if no other may be closed.
+  void evict_one() {
+    const auto length = [](const auto& queue) { return queue.second.size(); };
+    std::ranges::max_element(all_.evictable, {}, length)->second.front()->evict();
+  }
+
+  connection_set all_;
+  asio::io_context loop_{1};
+  asio::ip::tcp::acceptor acceptor_{loop_};
+  std::jthread thread_;
+};
+
+}  // namespace
+
+// Asio and the standard library throw if no descriptor or thread is left.
+absl::StatusOr<std::unique_ptr<listener>> listener::start(std::unique_ptr<socket_holder> socket,
+                                                          listener_options options,
+                                                          handler& to) try {
+  return std::make_unique<asio_listener>(*socket, std::move(options), to);
+} catch (const std::runtime_error& e) {
+  return absl::UnavailableError(absl::StrCat("cannot start a thread for HTTP: ", e.what()));
+}
+
+}  // namespace troupe::http

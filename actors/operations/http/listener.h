@@ -1,0 +1,67 @@
+// An HTTP/1 port. One thread reads and writes all its connections and waits for none, so a slow
+// client delays no other.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "actors/network/dialer.h"
+#include "actors/network/tls/tls.h"
+#include "actors/operations/http/request.h"
+#include "actors/operations/http/response.h"
+
+namespace troupe::http {
+
+struct reply {
+  http_response content;
+  std::string headers = {};  // further ones; each line ends with CRLF
+};
+
+// Call it once, from any thread. It may outlive its connection and the listener.
+using responder = std::function<void(reply)>;
+
+// Its functions run in the listener's thread, and must not block.
+class handler {
+ public:
+  struct pending {
+    // Identifies what the request waits for, if it may be dropped to make room for a connection.
+    const void* wait_queue = nullptr;
+    std::shared_ptr<void> job = nullptr;  // kept while the client waits
+  };
+
+  virtual ~handler() = default;
+  // May refuse a request before its body is read.
+  virtual std::optional<reply> check(const request& head) = 0;
+  virtual pending handle(request whole, responder respond) = 0;
+  // For a request that the listener refuses itself.
+  virtual reply refusal(int status, const std::string& why) const = 0;
+};
+
+struct listener_options {
+  static constexpr size_t max_head_bytes = 32 << 10;  // browsers send other local servers' cookies
+  static constexpr size_t max_buffered_bytes = 256 << 20;  // of all bodies and responses
+
+  std::shared_ptr<tls_settings> tls = nullptr;
+  // They also get at most a quarter of the file descriptors, since the log needs some.
+  size_t max_connections = 64;
+  size_t max_body_bytes = 0;
+  duration timeout{};                  // for receiving a request, and for sending a response
+  duration handler_timeout = timeout;  // not below `timeout`
+  duration idle_timeout{};             // between requests; 0: a connection has only one
+};
+
+class listener {
+ public:
+  // `socket` is from listen_on(). `to` outlives the listener.
+  static absl::StatusOr<std::unique_ptr<listener>> start(std::unique_ptr<socket_holder> socket,
+                                                         listener_options options, handler& to);
+  // Ends at once, also in the middle of a response.
+  virtual ~listener() = default;
+  // Closes the port, and each connection after its next response. Blocks while requests are open.
+  virtual void drain(duration timeout) = 0;
+};
+
+}  // namespace troupe::http

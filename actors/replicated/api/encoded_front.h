@@ -1,0 +1,28 @@
+// A front that takes entries and gives results as bytes, for callers that lack the C++ types.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "actors/replicated/sessions/front.h"
+#include "actors/replicated/types/actor_description.h"
+
+namespace troupe {
+
+// Thread safe.
+class encoded_front {
+ public:
+  // `result` is that of the handler, if `code` is `none`.
+  using callback = std::function<void(raft_errc code, const std::string& result)>;
+
+  // It takes the public messages of `program`.
+  encoded_front(const actor_description& program, front::options o);
+
+  // `then` is called once, in any thread. Requests have no order among each other.
+  void ask(std::string entry, callback then) const;
+
+ private:
+  caf::strong_actor_ptr front_;
+};
+
+}  // namespace troupe

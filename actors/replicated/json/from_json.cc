@@ -1,0 +1,222 @@
+#include <algorithm>
+#include <bit>
+#include <charconv>
+#include <cmath>
+#include <set>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "actors/replicated/json/json.h"
+#include "actors/replicated/json/json_form.h"
+#include "actors/replicated/json/json_parser.h"
+#include "actors/replicated/json/protobuf_json.h"
+#include "actors/replicated/types/codec.h"
+#include "storage/try.h"
+
+namespace troupe::codec {
+namespace {
+
+// Initial values can make a short text a large value.
+constexpr size_t max_bytes_from_json = 4 << 20;
+
+// Languages without 64-bit numbers send them as text, and so are the keys of a map.
+template <class Number>
+std::optional<Number> integer_in(const schema::type& t, const nlohmann::json& value) {
+  const auto checked = [](auto n) {
+    return std::in_range<Number>(n) ? std::optional(static_cast<Number>(n)) : std::nullopt;
+  };
+  if (value.is_number_unsigned()) return checked(value.get<uint64_t>());
+  if (value.is_number_integer()) return checked(value.get<int64_t>());
+  if (!value.is_string()) return std::nullopt;
+  const auto& text = value.get_ref<const std::string&>();
+  for (const auto& [number, name] : t.names)
+    if (name == text) return checked(number);
+  Number n = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
+  return error == std::errc() && end == text.data() + text.size() ? checked(n) : std::nullopt;
+}
+
+// Each function appends the bytes of a value, or returns false.
+class json_reader {
+ public:
+  using json = nlohmann::json;
+  using type = schema::type;
+
+  explicit json_reader(const schema& all) : all_(all) {}
+
+  absl::StatusOr<std::string> read(const json& value) && {
+    const bool ok = put(all_.root(), value);
+    if (out_.size() > max_bytes_from_json)
+      return absl::ResourceExhaustedError("with its initial values, the value has more than 4 MiB");
+    if (ok) return std::move(out_);
+    return absl::InvalidArgumentError(
+        absl::StrCat(absl::StripPrefix(path_, "."), path_.empty() ? "" : ": ", error_));
+  }
+
+ private:
+  bool put(const type& t, const json& value) {
+    if (out_.size() > max_bytes_from_json) return false;
+    switch (forms_.of(t)) {
+      case json_form::boolean:
+        return value.is_boolean() ? add(value.get<bool>()) : fail("expected true or false");
+      case json_form::integer:
+        return put_integer(t, value);
+      case json_form::real:
+        return put_real(t, value);
+      case json_form::text:
+        return put_text(value);
+      case json_form::protobuf: {
+        const auto bytes = protobuf_from_json(*find_protobuf(t.detail), value.dump());
+        return bytes.ok() ? add(*bytes) : fail(bytes.status().message());
+      }
+      case json_form::time:
+        return put(type_of_part(all_, t, 0), value);
+      case json_form::object:
+        return put_object(t, value);
+      case json_form::tuple:
+        return put_tuple(t, value);
+      case json_form::optional:
+        return add(!value.is_null()) && (value.is_null() || put(type_of_part(all_, t, 1), value));
+      case json_form::variant:
+        return put_variant(t, value);
+      case json_form::map:
+        if (!value.is_array()) return put_map(type_of_part(all_, t, 0), value);
+        break;
+      case json_form::sequence:
+        break;
+    }
+    return put_sequence(t, value);
+  }
+
+  bool put_integer(const type& t, const json& value) {
+    const integer_range range(t);
+    if (!range.is_signed) {
+      if (const auto n = integer_in<uint64_t>(t, value); n && *n <= range.max) return add(*n);
+    } else if (const auto n = integer_in<int64_t>(t, value)) {
+      if (*n >= range.min && std::cmp_less_equal(*n, range.max)) return add(*n);
+    }
+    std::string names;
+    for (const auto& [number, name] : t.names) absl::StrAppend(&names, name, ", ");
+    return fail("expected ", names, names.empty() ? "" : "or ", "an integer from ", range.min,
+                " to ", range.max);
+  }
+
+  bool put_real(const type& t, const json& value) {
+    if (!value.is_number() && value != "NaN" && value != "Infinity" && value != "-Infinity")
+      return fail("expected a number");
+    const auto n = value.is_number() ? value.get<double>() : std::stod(value.get<std::string>());
+    if (t.size == 64) return add(n);
+    const auto narrow = static_cast<float>(n);
+    return std::isinf(narrow) == std::isinf(n) ? add(narrow) : fail("it is too large for a float");
+  }
+
+  bool put_text(const json& value) {
+    if (value.is_string()) return add(value.get_ref<const std::string&>());
+    std::string bytes;
+    const bool has_bytes = value.size() == 1 && value.contains("base64") &&
+                           value["base64"].is_string() &&
+                           absl::Base64Unescape(value["base64"].get<std::string>(), &bytes);
+    return has_bytes ? add(bytes) : fail("expected a string");
+  }
+
+  bool put_object(const type& t, const json& value) {
+    if (!value.is_object()) return fail("expected an object");
+    for (const auto& member : value.items()) {
+      if (std::ranges::count(t.parts, member.key(), &schema::part::name) != 0) continue;
+      std::string known;
+      for (const auto& p : t.parts)
+        absl::StrAppend(&known, known.empty() ? ", only " : ", ", p.name);
+      return fail("there is no such field", known) || failed_in(member.key());
+    }
+    for (const auto& p : t.parts) {
+      const auto member = value.find(p.name);
+      if (member == value.end())
+        out_ += p.initial;
+      else if (!put(all_.types[p.type], *member))
+        return failed_in(p.name);
+    }
+    return true;
+  }
+
+  bool put_tuple(const type& t, const json& value) {
+    if (!value.is_array() || value.size() > t.parts.size())
+      return fail("expected an array of up to ", t.parts.size(),
+                  ", since the fields have no names");
+    for (size_t i = 0; i < t.parts.size(); ++i)
+      if (i >= value.size())
+        out_ += t.parts[i].initial;
+      else if (!put(type_of_part(all_, t, i), value[i]))
+        return failed_at(i);
+    return true;
+  }
+
+  bool put_variant(const type& t, const json& value) {
+    std::string names;
+    for (size_t i = 0; i < t.parts.size(); ++i) {
+      const auto name = name_of_alternative(t, i);
+      if (value.size() == 1 && value.contains(name))
+        return (add(i) && put(type_of_part(all_, t, i), value[name])) || failed_in(name);
+      absl::StrAppend(&names, i == 0 ? "" : ", ", name);
+    }
+    return fail("expected an object with one of these members: ", names);
+  }
+
+  bool put_map(const type& element, const json& value) {
+    if (!value.is_object()) return fail("expected an object");
+    add(value.size());
+    for (const auto& member : value.items())
+      if (!put(type_of_part(all_, element, 0), member.key()) ||
+          !put(type_of_part(all_, element, 1), member.value()))
+        return failed_in(member.key());
+    return true;
+  }
+
+  bool put_sequence(const type& t, const json& value) {
+    if (!value.is_array()) return fail("expected an array");
+    if (t.what == schema::kind::container)
+      add(value.size());
+    else if (value.size() != t.size)
+      return fail("expected an array of ", t.size);
+    std::set<std::string> seen;
+    for (size_t i = 0; i < value.size(); ++i) {
+      const auto start = out_.size();
+      if (!put(type_of_part(all_, t, 0), value[i])) return failed_at(i);
+      if (t.detail == "set" && !seen.insert(out_.substr(start)).second)
+        return fail("it is there twice") || failed_at(i);
+    }
+    return true;
+  }
+
+  bool add(const auto& value) {
+    append(out_, value);
+    return true;
+  }
+  bool fail(const auto&... why) {
+    error_ = absl::StrCat(why...);
+    return false;
+  }
+  // These two build the path of an error, from its end.
+  bool failed_in(const std::string& member) {
+    path_.insert(0, "." + printable_name(member));
+    return false;
+  }
+  bool failed_at(size_t index) {
+    path_.insert(0, absl::StrCat("[", index, "]"));
+    return false;
+  }
+
+  const schema& all_;
+  form_cache forms_{all_};
+  std::string out_, path_, error_;
+};
+
+}  // namespace
+
+absl::StatusOr<std::string> from_json(const schema& type, std::string_view text) {
+  const auto value = parse_json(text);
+  TROUPE_TRY(value.status());
+  return json_reader(type).read(*value);
+}
+
+}  // namespace troupe::codec

@@ -1,0 +1,63 @@
+// Which form a type has in JSON. Reading, writing and the schemas all follow it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/replicated/types/schema.h"
+
+namespace troupe::codec {
+
+enum class json_form : uint8_t {
+  boolean,
+  integer,  // or the name of an enumerator
+  real,
+  text,
+  protobuf,
+  time,      // its count
+  object,    // a struct whose fields have names
+  tuple,     // any other struct
+  optional,  // null, or the value
+  variant,   // an object with one member
+  map,       // an object; its keys are text or integers
+  sequence,
+};
+
+json_form form_of(const schema& all, const schema::type& t);
+
+// The same for many values, since finding a form may take longer than reading a value.
+class form_cache {
+ public:
+  explicit form_cache(const schema& all) : all_(all), forms_(all.types.size()) {}
+
+  json_form of(const schema::type& t) {
+    auto& form = forms_[&t - all_.types.data()];
+    return form ? *form : form.emplace(form_of(all_, t));
+  }
+
+ private:
+  const schema& all_;
+  std::vector<std::optional<json_form>> forms_;
+};
+
+inline const schema::type& type_of_part(const schema& all, const schema::type& t, size_t part) {
+  return all.types[t.parts[part].type];
+}
+
+// The name of its type, or else its index. Appending an alternative changes no earlier name.
+std::string name_of_alternative(const schema::type& variant, size_t index);
+
+struct integer_range {
+  explicit integer_range(const schema::type& t)
+      : is_signed(t.what == schema::kind::signed_number),
+        max(UINT64_MAX >> (64 - t.size) >> (is_signed ? 1 : 0)),
+        min(is_signed ? -static_cast<int64_t>(max) - 1 : 0) {}
+
+  bool is_signed;
+  uint64_t max;
+  int64_t min;
+};
+
+}  // namespace troupe::codec

@@ -1,0 +1,137 @@
+#include "actors/replicated/json/json.h"
+
+#include <limits>
+#include <map>
+#include <set>
+
+#include <gmock/gmock.h>
+#include <google/protobuf/type.pb.h>
+#include <gtest/gtest.h>
+
+#include "actors/replicated/types/describe.h"
+
+namespace troupe::codec {
+namespace {
+
+using testing::HasSubstr;
+using testing::StartsWith;
+
+enum class colour : uint8_t { red, green };
+struct item {
+  std::string name = "none";
+  int8_t count = 1;
+  friend auto inspect(auto& f, item& i) { return TROUPE_FIELDS(f, i.name, i.count); }
+};
+struct basket {
+  std::vector<item> items;
+  std::vector<basket> inner;
+  friend auto inspect(auto& f, basket& b) { return TROUPE_FIELDS(f, b.items, b.inner); }
+};
+struct padded {
+  std::string padding = std::string(10'000, 'x');
+  friend auto inspect(auto& f, padded& p) { return TROUPE_FIELDS(f, p.padding); }
+};
+
+template <class T>
+schema type_of() {
+  return schema::parse(description_of<T>().schema).value();
+}
+
+std::string text_or_error(const absl::StatusOr<std::string>& made) {
+  return made.ok() ? *made : std::string(made.status().message());
+}
+
+template <class T>
+std::string read_as(const std::string& text) {
+  return text_or_error(from_json(type_of<T>(), text));
+}
+
+template <class T>
+void expect_form(const T& value, const std::string& text) {
+  EXPECT_EQ(text_or_error(to_json(type_of<T>(), encode(value))), text);
+  EXPECT_EQ(read_as<T>(text), encode(value)) << text;
+}
+
+TEST(json_test, numbers_are_exact) {
+  expect_form(UINT64_MAX, "18446744073709551615");
+  expect_form(INT64_MIN, "-9223372036854775808");
+  expect_form(0.1F, "0.1");
+  expect_form(std::numeric_limits<float>::max(), "3.4028235e+38");
+  expect_form(-0.0, "-0.0");
+  expect_form(-std::numeric_limits<double>::infinity(), R"("-Infinity")");
+  for (const auto* text : {R"("9007199254740993")", "9007199254740993.00"})
+    EXPECT_EQ(read_as<int64_t>(text), encode(int64_t{9007199254740993}));
+}
+
+TEST(json_test, a_number_that_does_not_fit_is_refused) {
+  for (const auto* text : {"128", "-129", "1.5", "1.0000000000000000001", "1e0", "\"1x\"", "null"})
+    EXPECT_EQ(read_as<int8_t>(text), "expected an integer from -128 to 127") << text;
+  for (const auto* text : {"-1", "18446744073709551616"})
+    EXPECT_THAT(read_as<uint64_t>(text), StartsWith("expected an integer from 0 ")) << text;
+  EXPECT_THAT(read_as<int64_t>("9223372036854775808"), StartsWith("expected"));
+  EXPECT_EQ(read_as<float>("1e39"), "it is too large for a float");
+}
+
+TEST(json_test, each_kind_of_type_has_its_form) {
+  expect_form(basket{{{"a\"\n", 2}}}, R"({"items":[{"name":"a\"\n","count":2}],"inner":[]})");
+  expect_form(std::pair(true, std::chrono::seconds(5)), "[true,5]");
+  expect_form(std::array{colour::green, colour{7}}, R"(["green",7])");
+  expect_form(std::map<int, std::optional<int>>{{-1, {}}, {2, 3}}, R"({"-1":null,"2":3})");
+  expect_form(std::map<bool, char>{{true, 'a'}}, "[[true,97]]");
+  expect_form(std::vector<std::variant<int, colour>>{1, colour::red},
+              R"([{"0":1},{"colour":"red"}])");
+  expect_form(std::make_optional(std::optional<int>()), R"({"1":null})");
+  expect_form(std::monostate(), "{}");
+}
+
+TEST(json_test, bytes_that_are_no_text_stay_exact) {
+  expect_form(std::string("a\0b", 3), R"("a\u0000b")");
+  expect_form(std::map<std::string, int>{{"a", 1}, {"\xff", 2}},
+              R"([["a",1],[{"base64":"/w=="},2]])");
+}
+
+TEST(json_test, a_protobuf_message_has_its_own_form) {
+  google::protobuf::Field field;
+  field.set_type_url("a");
+  expect_form(field, R"({"typeUrl":"a"})");
+  EXPECT_THAT(read_as<google::protobuf::Field>(R"({"typo":1})"), HasSubstr("typo"));
+}
+
+TEST(json_test, takes_any_order_a_bom_and_missing_fields) {
+  EXPECT_EQ(read_as<item>("\xef\xbb\xbf {\"count\": 3,\r\n\"name\": \"a\"}\n"),
+            encode(item{"a", 3}));
+  EXPECT_EQ(read_as<basket>(R"({"items":[{}]})"), encode(basket{{item()}}));
+}
+
+TEST(json_test, a_result_of_an_older_program_gets_the_initial_fields) {
+  EXPECT_EQ(text_or_error(to_json(type_of<item>(), encode(std::string("a")))),
+            R"({"name":"a","count":1})");
+}
+
+TEST(json_test, an_error_names_the_field) {
+  EXPECT_THAT(read_as<basket>(R"({"inner":[{"items":[{},{"count":300}]}]})"),
+              StartsWith("inner[0].items[1].count: expected an integer"));
+  EXPECT_EQ(read_as<basket>(R"({"items":[{"cuont":1}]})"),
+            "items[0].cuont: there is no such field, only name, count");
+  EXPECT_EQ(read_as<item>(R"({"count":1,"count":2})"), "count: it is there twice");
+  EXPECT_THAT(read_as<item>(R"({"count":1e999})"), HasSubstr("count: number overflow"));
+  EXPECT_EQ(read_as<std::set<int>>("[1,2,1]"), "[2]: it is there twice");
+  EXPECT_THAT(read_as<colour>(R"("blue")"), StartsWith("expected red, green, or"));
+}
+
+TEST(json_test, nothing_may_follow_the_value) {
+  EXPECT_THAT(read_as<item>("{}{}"), StartsWith("no valid JSON"));
+  EXPECT_THAT(read_as<item>(std::string("{}\0x", 4)), HasSubstr("zero byte"));
+}
+
+TEST(json_test, depth_and_size_are_bounded) {
+  EXPECT_EQ(read_as<basket>(std::string(1 << 20, '[')), "JSON nests at most 64 deep");
+  std::string many = "[{}";
+  while (many.size() < 100'000) many += ",{}";
+  EXPECT_TRUE(
+      absl::IsResourceExhausted(from_json(type_of<std::vector<padded>>(), many + "]").status()));
+  EXPECT_EQ(read_as<std::vector<item>>(many + many.substr(3)), "JSON has at most 50000 values");
+}
+
+}  // namespace
+}  // namespace troupe::codec

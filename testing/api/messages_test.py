@@ -1,0 +1,141 @@
+"""What the callers of public messages get."""
+
+import collections
+import http.client
+import json
+import signal
+import subprocess
+import threading
+import unittest
+
+from testing.api import hosts
+from testing.process import ctl, nodes
+
+PARCEL = {'in': 'box', 'counts': {'nail': 2**63 - 1}, 'weight': None, 'label': {'1': 7},
+          'cooling': [True, 60], 'inner': []}
+
+
+def error(status, text, effect=False):
+    return status, {'error': text, 'may_have_taken_effect': effect}
+
+
+class Writer(threading.Thread):
+    """Adds to its own key, and goes to the next host when one fails."""
+
+    def __init__(self, cluster, number):
+        super().__init__(daemon=True)
+        self.cluster, self.at, self.path = cluster, number, f'/shelf/{number}'
+        self.counts, self.stopped = collections.Counter(), threading.Event()
+        self.start()
+
+    def run(self):
+        connections = [host.connect() for host in self.cluster]
+        while not self.stopped.wait(0.005):
+            connection = connections[self.at % len(connections)]
+            try:
+                status, body = hosts.call_over(connection, self.path + '/put')
+                end = ('done' if status == 200 else
+                       'unknown' if body['may_have_taken_effect'] else 'refused')
+            except (OSError, http.client.HTTPException) as failure:
+                end = 'refused' if isinstance(failure, ConnectionRefusedError) else 'cut'
+            self.counts[end] += 1
+            if end != 'done':
+                connection.close()
+                self.at += 1
+        for connection in connections:
+            connection.close()
+
+
+class MessagesTest(unittest.TestCase):
+
+    def test_an_entity_serves_only_its_public_messages_under_any_key(self):
+        host, = hosts.start(self, 'entities', 1)
+        for key in ('ann', 'a%2Fb', 'a%252Fb', '%FF%00', 'a+b', 'a%20b', 'x' * 1024):
+            self.assertEqual(host.call(f'/shelf/{key}/put', {'count': 5}), (200, 5), key)
+        self.assertEqual(host.call('/shelf/%61nn/put'), (200, 6))
+        self.assertEqual(host.call('/shelf/ann/put', {'count': -7}), error(422, 'too few'))
+        self.assertEqual(host.call('/shelf/ann/put', {'cuont': 1}),
+                         error(400, 'cuont: there is no such field, only count'))
+        for path, status in (('ann/clear', 404), ('a/b/put', 404), ('put', 404), ('/put', 400),
+                             ('a%/put', 400), ('x' * 1025 + '/put', 400), ('ann/put?count=2', 400)):
+            self.assertEqual(host.call('/shelf/' + path)[0], status, path)
+        self.assertEqual(host.call('/shelf/ann/put', Idempotency_Key='1')[0], 501)
+        self.assertEqual(host.call('/shelf/ann/look'), (200, 6))
+
+    def test_an_actor_keeps_what_it_did_before_an_error_and_says_so(self):
+        host, = hosts.start(self, 'actor', 1)
+        self.assertEqual(host.call('/shelf/put', {'count': -7}), error(422, 'too few', True))
+        self.assertEqual(host.call('/shelf/restock'),
+                         error(503, 'requires version 1; the cluster runs 0'))
+        self.assertEqual(host.call('/shelf/look'), (200, -7))
+
+    def test_a_message_that_the_program_cannot_decode_stays_out_of_the_log(self):
+        host, = hosts.start(self, 'actor', 1)
+        self.assertEqual(host.call('/shelf/tag', {'marks': {'1': True, '01': True}})[0], 400)
+        self.assertEqual(host.call('/shelf/tag', {'marks': {'1': True}}), (200, {}))
+
+    def test_a_group_is_served_by_a_host_without_a_replica_and_only_as_its_own_kind(self):
+        first, second = hosts.start(self, 'groups', 2)
+        ctl.do(first, 'create-group', 'secret', 'store::vault', '1')
+        ctl.do(first, 'create-group', 'east', 'store::shelf', '1')
+        nodes.await_until('the group', lambda: second.call('/shelf/east/put') == (200, 1), 60)
+        self.assertEqual(first.call('/shelf/east/look'), (200, 1))
+        ctl.do(first, 'remove-group', 'east')
+        for path in ('/shelf/east', '/shelf/west', '/shelf/secret', '/vault/secret'):
+            self.assertEqual(first.call(path + '/look')[0], 404, path)
+
+    def test_without_a_quorum_the_error_tells_the_truth(self):
+        cluster = hosts.start(self, 'actor', 2, '--troupe.request-timeout=3s')
+        nodes.await_until('a leader', lambda: cluster[0].call('/shelf/look') == (200, 0), 60)
+        cluster[1].process.send_signal(signal.SIGSTOP)
+        status, body = cluster[0].call('/shelf/put')
+        self.assertIn((status, body['may_have_taken_effect']), [(503, False), (504, True)])
+        self.assertEqual(cluster[0].call('/shelf/look')[0], 503)
+        cluster[1].process.send_signal(signal.SIGCONT)
+        possible = [(200, 0), (200, int(status == 504))]
+        nodes.await_until('the count', lambda: cluster[0].call('/shelf/look') in possible, 60)
+
+    def write_during(self, cluster, end_host, numbers):
+        writers = [Writer(cluster, number) for number in numbers]
+        for writer in writers:
+            self.addCleanup(writer.stopped.set)
+        for host in cluster:
+            goals = [(w, w.counts['done'] + 10) for w in writers]
+            nodes.await_until('writes', lambda: all(w.counts['done'] > n for w, n in goals), 120)
+            end_host(host)
+            host.start().await_api()
+            ctl.do(host, 'health')
+        for writer in writers:
+            writer.stopped.set()
+            writer.join()
+        return [(cluster[0].call(w.path + '/look')[1], w.counts) for w in writers]
+
+    def test_a_rollout_answers_each_write_that_took_effect_and_a_kill_doubles_none(self):
+        def stop(host):
+            host.process.terminate()
+            self.assertEqual(host.end(), 0)
+
+        cluster = hosts.start(self, 'entities', 3)
+        for stored, counts in self.write_during(cluster, stop, range(6)):
+            self.assertEqual(stored, counts['done'], counts)
+        for stored, counts in self.write_during(cluster, hosts.Host.kill, range(6, 12)):
+            self.assertIn(stored - counts['done'], range(counts['cut'] + counts['unknown'] + 1))
+
+    def test_a_client_that_is_made_from_the_document_calls_the_service(self):
+        host, = hosts.start(self, 'entities', 1)
+
+        def call(operation, message):
+            return subprocess.run(['perl', 'testing/api/client.pl',
+                                   f'http://127.0.0.1:{host.api_port}', operation,
+                                   json.dumps(message)], capture_output=True, check=False)
+
+        nested = {**PARCEL, 'weight': 0.5, 'inner': [PARCEL]}
+        for operation, message, result in (('put', {'count': 5}, 5), ('parcel', nested, nested)):
+            done = call('shelf_' + operation, message)
+            self.assertEqual(json.loads(done.stdout or 'null'), result, done.stderr)
+        self.assertIn(b'Not in enum list', call('shelf_parcel', {'inner': [{'in': 'bag'}]}).stderr)
+        self.assertEqual(host.call('/shelf/a%20b/look'), (200, 5))
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -1,0 +1,124 @@
+"""Who may use the API port, and what it does with HTTP as clients send it."""
+
+import http.client
+import pathlib
+import re
+import socket
+import ssl
+import subprocess
+import unittest
+
+from testing.api import hosts
+from testing.process import nodes
+
+PUT = b'POST /shelf/put HTTP/1.1\r\n'
+FIRST, SECOND = 'first-0123456789', 'second-0123456789'
+
+
+def statuses_until_closed(connection):
+    with connection.makefile('rb') as stream:
+        return [int(status) for status in re.findall(rb'HTTP/1.1 (\d+)', stream.read())]
+
+
+class PortTest(unittest.TestCase):
+
+    def send(self, host, data):
+        connection = self.enterContext(socket.create_connection(('127.0.0.1', host.api_port), 150))
+        connection.sendall(data)
+        return connection
+
+    def test_a_wrong_option_ends_the_start(self):
+        short = pathlib.Path(nodes.make_dir(), 'tokens')
+        short.write_text('# ann\nsecret\n')
+        for kind, flag, words in (
+                ('entities', f'address=0.0.0.0:{nodes.free_ports()}', 'must be a loopback address'),
+                ('actor', f'token-file={short}', 'line 2: a token has at least 16'),
+                ('actor', f'tls-cert={short}', 'goes with api-tls-key'),
+                ('vault', 'max-connections=1', 'no type of this program has `public_messages`')):
+            host, = hosts.make(self, kind, 1, '--troupe.api-' + flag)
+            self.assertEqual(host.start().end(), 1)
+            self.assertIn(words, host.log())
+            self.assertNotIn('secret', host.log())
+
+    def test_without_a_token_no_web_page_gets_through(self):
+        host, = hosts.start(self, 'actor', 1)
+        for headers, status in (({'Origin': 'http://site.example'}, 403), ({'Origin': 'null'}, 403),
+                                ({'Sec-Fetch-Site': 'same-site'}, 403),
+                                ({'Host': 'site.example'}, 421)):
+            self.assertEqual(host.call('/shelf/put', **headers)[0], status, headers)
+        self.assertEqual(host.call('/shelf/put', method='GET')[0], 405)
+        self.assertEqual(host.call('/shelf/look', Host='localhost:1'), (200, 0))
+
+    def test_tokens_change_while_it_serves_over_tls(self):
+        folder = nodes.make_dir()
+        subprocess.run(['actors/network/tls/make_certificates', folder, 'api=127.0.0.1'],
+                       check=True)
+        tokens = pathlib.Path(folder, 'tokens')
+        tokens.write_text(f'# ann\r\n{FIRST}\r\n', 'utf-8-sig')
+        host, = hosts.make(self, 'actor', 1, f'--troupe.api-token-file={tokens}',
+                           f'--troupe.api-tls-cert={folder}/api.crt',
+                           f'--troupe.api-tls-key={folder}/api.key')
+        context = ssl.create_default_context(cafile=f'{folder}/authority.crt')
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        host.connect = lambda: http.client.HTTPSConnection('127.0.0.1', host.api_port,
+                                                           context=context)
+        host.start().await_api(Authorization='Bearer ' + FIRST)
+
+        def status_with(token):
+            return host.call('/shelf/look', ' ' * 100_000 + '{}', Host='any.example',
+                             Authorization='bearer ' + token)[0]
+
+        self.assertEqual([status_with(t) for t in (FIRST, SECOND, '', '# ann')], [200] + [401] * 3)
+        self.assertEqual(host.call('/openapi.json', method='GET')[0], 401)
+        self.assertEqual(statuses_until_closed(self.send(host, PUT + b'\r\n')), [])
+        tokens.write_text(SECOND)
+        nodes.await_until('the new token', lambda: status_with(SECOND) == 200)
+        tokens.unlink()
+        nodes.await_until('the warning', lambda: 'earlier tokens stay valid' in host.log())
+        self.assertEqual([status_with(FIRST), status_with(SECOND)], [401, 200])
+        tokens.write_text('')
+        nodes.await_until('the end of the last token', lambda: status_with(SECOND) == 401)
+
+    def test_takes_chunks_expect_and_pipelined_requests(self):
+        host, = hosts.start(self, 'actor', 1)
+        self.assertEqual(host.call('/shelf/put', iter([b'{"cou', b'nt": 10}'])), (200, 10))
+        connection = self.send(host, PUT + b'Expect: 100-continue\r\nContent-Length: 2\r\n\r\n')
+        self.assertEqual(connection.recv(100), b'HTTP/1.1 100 Continue\r\n\r\n')
+        connection.sendall(b'{}\r\n' + (PUT + b'\r\n') * 3)
+        connection.shutdown(socket.SHUT_WR)
+        self.assertEqual(statuses_until_closed(connection), [200] * 4)
+        self.assertEqual(host.call('/shelf/look'), (200, 14))
+
+    def test_a_request_past_a_limit_or_without_a_clear_end_is_the_last_of_its_connection(self):
+        host, = hosts.start(self, 'actor', 1)
+        slow = self.send(host, PUT + b'Content-Length: 2\r\n\r\n{')
+        chunked = b'Transfer-Encoding: chunked\r\n'
+        for rest, status in ((b'Content-Length: 1048577\r\n\r\n', 413),
+                             (chunked + b'\r\n100001\r\n', 413),
+                             (chunked + b'\r\n1;' + b'x' * 100_000, 431),
+                             (chunked + b'Content-Length: 5\r\n\r\n0\r\n\r\n', 400),
+                             (b'Content-Length: 0\r\nContent-Length: 2\r\n\r\n{}', 400),
+                             (b'Transfer-Encoding: gzip\r\n\r\n', 400),
+                             (b'Content-Encoding: gzip\r\n\r\n', 415)):
+            connection = self.send(host, PUT + rest + PUT + b'\r\n')
+            self.assertEqual(statuses_until_closed(connection), [status], rest[:80])
+        old = self.send(host, b'POST /shelf/put HTTP/1.0\r\n\r\n{}')
+        self.assertEqual(statuses_until_closed(old), [411])
+        self.assertEqual(host.call('/shelf/put', ' ' * (8 << 20))[0], 413)
+        self.assertEqual(host.call('/shelf/look', '{}'.ljust(1 << 20)), (200, 0))
+        self.assertEqual(statuses_until_closed(slow), [408])
+
+    def test_slow_clients_give_way_but_no_request_that_is_under_way(self):
+        host, other = hosts.make(self, 'actor', 2, '--troupe.api-max-connections=3')
+        host.start().await_api()
+        waiting = self.send(host, PUT + b'Connection: close\r\n\r\n')
+        host.await_api()
+        slow = [self.send(host, PUT) for _ in range(5)]
+        self.assertIn(b' 503 ', slow[0].recv(100))
+        host.await_api()
+        other.start()
+        self.assertEqual(statuses_until_closed(waiting), [200])
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -1,0 +1,89 @@
+// A struct with public messages. The variable AS makes it an "actor", "groups" or "entities".
+#include <cstdlib>
+#include <map>
+
+#include "actors/entities.h"
+
+namespace store {
+
+enum class unit : uint8_t { piece, box };
+template <class Inspector>
+concept caf_1_inspector = requires(Inspector f) {
+  f.has_human_readable_format();
+};
+// CAF 1.x needs it, and 0.17 refuses it.
+auto inspect(auto& f, unit& u) requires caf_1_inspector<decltype(f)> {
+  return troupe::fields(f, reinterpret_cast<uint8_t&>(u));
+}
+
+struct parcel {
+  unit in = unit::piece;
+  std::map<std::string, int64_t> counts;
+  std::optional<double> weight;
+  std::variant<std::string, int32_t> label;
+  std::pair<bool, std::chrono::seconds> cooling;
+  std::vector<parcel> inner;
+};
+auto inspect(auto& f, parcel& m) {
+  return TROUPE_FIELDS(f, m.in, m.counts, m.weight, m.label, m.cooling, m.inner);
+}
+
+struct put {
+  int32_t count = 1;
+};
+auto inspect(auto& f, put& m) { return TROUPE_FIELDS(f, m.count); }
+
+struct tag {
+  std::map<int32_t, bool> marks;
+};
+auto inspect(auto& f, tag& m) { return TROUPE_FIELDS(f, m.marks); }
+
+struct look {};
+struct clear {};
+struct restock {
+  static constexpr uint64_t since_version = 1;
+};
+
+struct shelf {
+  static constexpr size_t shard_count = 2;
+  using messages = troupe::types<put, look, parcel, tag, restock, clear>;
+  using public_messages = troupe::types<put, look, parcel, tag, restock>;
+  int64_t count = 0;
+
+  caf::expected<int64_t> on(const put& m) {
+    count += m.count;
+    if (count < 0) return caf::make_error(caf::sec::invalid_argument, std::string("too few"));
+    return count;
+  }
+  int64_t on(const look& /*m*/) const { return count; }
+  static parcel on(const parcel& m) { return m; }
+  void on(const tag& m) { count += std::ssize(m.marks); }
+  void on(const restock& /*m*/) { count = 100; }
+  void on(const clear& /*m*/) { count = 0; }
+};
+auto inspect(auto& f, shelf& s) { return TROUPE_FIELDS(f, s.count); }
+
+// It takes the same messages, and none is public.
+struct vault {
+  using messages = troupe::types<look>;
+  static int64_t on(const look& /*m*/) { return 1; }
+};
+
+}  // namespace store
+
+TROUPE_MESSAGE_TYPES(200, store::put, store::look, store::parcel, store::tag, store::restock,
+                     store::clear);
+
+void caf_main(caf::actor_system& system, const troupe::host_config& config) {
+  using namespace troupe;
+  using store::shelf, store::vault;
+  const char* variable = std::getenv("AS");  // NOLINT(concurrency-mt-unsafe): no thread sets one
+  const std::string as = variable != nullptr ? variable : "";
+  if (as == "actor") return run_until_stopped(value_or_exit(spawn_replicated<shelf>(system)));
+  if (as == "entities")
+    return run_until_stopped(std::get<0>(value_or_exit(spawn_entities<shelf>(system))));
+  if (as != "groups") return run_until_stopped(value_or_exit(spawn_replicated<vault>(system)));
+  run_until_stopped(value_or_exit(start_group_host(system, value_or_exit(options_of(config)),
+                                                   {kind_of<shelf>(), kind_of<vault>()})));
+}
+CAF_MAIN()

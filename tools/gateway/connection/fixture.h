@@ -45,7 +45,12 @@ inline frames replies(uint32_t count, std::string_view reply) {
 class served_connection {
  protected:
   // Without a time, the machine acts as beside a member of an older version.
-  explicit served_connection(log_time now = log_time(1)) : now_(now) {
+  // A script's time limit is real time, which by default no busy machine reaches.
+  explicit served_connection(log_time now = log_time(1),
+                             std::chrono::milliseconds script_timeout = std::chrono::minutes(2))
+      : services_{std::make_shared<kv::message_feed>(), std::make_shared<kv::slow_log>(),
+                  make_lua_runner(script_timeout)},
+        now_(now) {
     machine_.set_time(now);
     if (now) machine_.set_version(kv::kv_versions.newest);
   }
@@ -71,9 +76,7 @@ class served_connection {
   const std::shared_ptr<kv::memory_gauge> gauge_ = std::make_shared<kv::memory_gauge>();
   std::string shapes_;  // of all that the node was asked
 
-  const kv::services services_{std::make_shared<kv::message_feed>(),
-                               std::make_shared<kv::slow_log>(),
-                               make_lua_runner(std::chrono::seconds(1))};
+  const kv::services services_;
   log_time now_;
 
   frames evaluate(frames_view commands) {

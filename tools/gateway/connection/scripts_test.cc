@@ -142,12 +142,20 @@ TEST_F(scripts, random_commands_repeat_at_the_replicas) {
 TEST_F(scripts, an_error_keeps_earlier_writes_and_a_limit_does_not) {
   EXPECT_TRUE(
       say(eval("redis.call('set', 'a', 1) redis.call('lpop', 'a')")).starts_with("-WRONGTYPE"));
-  const auto loops = eval("redis.call('set', 'b', 1) while true do end");
-  EXPECT_EQ(say(loops + "EXISTS a\nEXISTS b\n"),
-            "-ERR Script exceeded the time limit\r\n:1\r\n:0\r\n");
+  EXPECT_EQ(say("EXISTS a\n"), ":1\r\n");
   const auto floods = eval("local s = ('x'):rep(1e6) while true do redis.pcall('set', 'b', s) end");
   EXPECT_TRUE(say("MULTI\nSET c 1\n" + floods + "EXEC\n").ends_with("nothing happened\r\n"));
   EXPECT_EQ(say("EXISTS b c\n"), ":0\r\n");
+}
+
+class scripts_with_short_timeout : public testing::Test, protected served_connection {
+ protected:
+  scripts_with_short_timeout() : served_connection(log_time(1), std::chrono::milliseconds(100)) {}
+};
+
+TEST_F(scripts_with_short_timeout, one_that_never_ends_leaves_no_write) {
+  EXPECT_EQ(say(eval("redis.call('set', 'b', 1) while true do end") + "EXISTS b\n"),
+            "-ERR Script exceeded the time limit\r\n:0\r\n");
 }
 
 class scripts_with_limits : public scripts {

@@ -36,6 +36,7 @@ void format_guard::hear(node_id from, uint64_t hash, const std::function<peer_ac
 // After a failure, the member's next reply leads to another attempt.
 void format_guard::ask(node_id id, uint64_t hash, const peer_actor& link) {
   members_[id] = {hash, std::nullopt};
+  asked_.insert(id);
   filter_ = nullptr;
   opening_.clear();
   const auto forget = [this, id, hash] {
@@ -53,6 +54,7 @@ void format_guard::ask(node_id id, uint64_t hash, const peer_actor& link) {
 void format_guard::learn(node_id id, uint64_t hash, std::string description) {
   const bool is_other = !description.empty() && node_.format->is_other_program(description);
   members_[id] = {hash, std::move(description), is_other};
+  asked_.erase(id);
   may_switch_ = false;
   review();
   changed_();
@@ -122,8 +124,7 @@ std::string format_guard::objection_to(node_id id) const {
   // A leader whose machine has halted may never learn the decision that members must fit.
   if (node_.format && !decision_) return "cannot be checked until the leader has applied its log";
   if (refused_.contains(id)) return "is refused: " + refused_.at(id);
-  const bool is_asked = members_.contains(id) && described(id) == nullptr;
-  return is_asked ? "has not described its types yet" : "";
+  return asked_.contains(id) ? "has not described its types yet" : "";
 }
 
 // A new cluster does not wait for a founder that is down before it uses the formats that bar no

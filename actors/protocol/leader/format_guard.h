@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "actors/command_format.h"
@@ -89,6 +90,7 @@ class format_guard {
   const core::version_offers& offers_;
   std::function<void()> changed_;
   std::map<node_id, member> members_;
+  std::set<node_id> asked_;  // their descriptions are missing, also after a request has failed
   alarm grace_;
   bool skips_silent_members_ = false;  // see await_founders
 

@@ -1,6 +1,7 @@
 // The decisions of a leader's filter reach the log, and new voters are checked against them.
 #include "actors/command_format.h"
 #include "actors/protocol/handle/raft_fixture.h"
+#include "actors/runtime/compat/proxy.h"
 #include "storage/durable/durable_storage.h"
 #include "storage/env/memory_env.h"
 
@@ -10,6 +11,8 @@ namespace {
 // Its filter makes a decision when it first sees the command "new".
 class deciding_format : public command_format {
  public:
+  explicit deciding_format(std::string description = "types")
+      : description_(std::move(description)) {}
   const std::string& description() const override { return description_; }
   bool is_other_program(std::string_view /*description*/) const override { return false; }
   std::string why_unreadable(std::string_view /*description*/) const override { return ""; }
@@ -21,7 +24,7 @@ class deciding_format : public command_format {
   }
 
  private:
-  std::string description_ = "types";
+  std::string description_;
 };
 
 class short_command_recorder final : public machine {
@@ -59,6 +62,35 @@ class program final : public machine {
 
  private:
   const bool fits_;
+};
+
+// A node whose types differ from the leader's.
+class other_release final : public machine {
+ public:
+  void apply(log_index /*first*/, frames_view commands, frames& results) override {
+    results.add_all(commands);
+  }
+  void query(std::string_view /*question*/, frames& results) override { results.add(""); }
+  std::shared_ptr<const command_format> format() const override {
+    return std::make_shared<deciding_format>("other types");
+  }
+};
+
+class link_without_status final : public compat::proxy {
+ public:
+  link_without_status(caf::actor_config& config, caf::strong_actor_ptr to)
+      : proxy(config), to_(std::move(to)) {}
+
+ private:
+  void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
+               compat::context* where) override {
+    if (m.match_elements<status_request>())
+      compat::enqueue(sender, nullptr, id.response_id(), make_error(raft_errc::unreachable), where);
+    else
+      compat::enqueue(to_, std::move(sender), id, std::move(m), where);
+  }
+
+  const caf::strong_actor_ptr to_;
 };
 
 // A base class, so that the files outlive the nodes.
@@ -105,6 +137,21 @@ TEST_F(format_guard_test, a_leader_whose_machine_has_halted_adds_no_voter) {
   EXPECT_EQ(grow_after_restart(/*fits=*/false).why,
             "the new quorum needs node 2, which cannot be checked until the leader has applied its "
             "log");
+}
+
+TEST_F(format_guard_test, a_node_whose_description_is_lost_on_the_way_becomes_no_voter) {
+  auto first = start_program(1, true);
+  auto o = options_of(node_id(2), network_);
+  o.machine = std::make_shared<other_release>();
+  const auto second = nodes_.emplace_back(start_node(system_, std::move(o)).value()).server();
+  const auto link = compat::make_proxy<link_without_status>(
+      system_, caf::actor_cast<caf::strong_actor_ptr>(second));
+  network_->add(node_id(2), caf::actor_cast<server_actor>(link));
+  ASSERT_TRUE(run_until([&] { return first.is_leader(); }));
+  change_members grow;
+  grow.changes.push_back({core::member_change::kind::add_voters, members_of({2}).nodes(), {}});
+  EXPECT_EQ(got(first.order(grow, std::chrono::milliseconds(500))).why,
+            "the new quorum needs node 2, which has not described its types yet");
 }
 
 TEST_F(format_guard_test, a_decision_that_a_full_disk_has_dropped_is_logged_later) {

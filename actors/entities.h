@@ -1,5 +1,5 @@
-// All of entities: what entity.h has, the steps of spawn_entities for a host that has other groups
-// too, and the parts for the test kit. It also includes all of replicated.h.
+// All of entities: what entity.h and tasks.h have, the steps of spawn_entities for a host that has
+// other groups too, and the parts for the test kit. It also includes all of replicated.h.
 #pragma once
 
 #include <memory>
@@ -11,6 +11,7 @@
 #include "entity.h"
 #include "replicated.h"
 #include "replicated/entities/local_shard.h"
+#include "tasks.h"
 
 namespace troupe {
 namespace entity_detail {
@@ -79,6 +80,25 @@ class entity_world {
   void advance(std::chrono::duration<Rep, Period> by) {
     shard_.advance_to(now() + timer_delay::of(by).ms);
   }
+  // Calls `work(id, task)` for the pending tasks of this type, and returns their number. It returns
+  // nothing, the task's result, or a caf::expected of that, whose error counts as the last
+  // attempt's.
+  template <class T, class Work>
+  size_t run_tasks(Work work) {
+    return shard_.run_tasks(id_of<T>(), [&](const std::string& id, std::string_view bytes) {
+      const auto task = codec::decode_stored<T>(bytes).value();
+      if constexpr (std::is_void_v<decltype(work(id, task))>) {
+        static_assert(std::same_as<typename entity_detail::task_result<T>::type, std::monostate>,
+                      "return the task's result");
+        work(id, task);
+        return std::string{value_follows};
+      } else {
+        const caf::expected<typename entity_detail::task_result<T>::type> result = work(id, task);
+        return result ? result_with(*result) : error_result(result.error());
+      }
+    });
+  }
+
   log_time now() const { return shard_.now(); }
 
  private:

@@ -34,8 +34,9 @@
 
 namespace troupe {
 
-// Takes `(std::string key, message)` for each of the `messages` of `E`, and `list_entities`.
-// Requests take effect exactly once, and those of one sender for one key in their order.
+// Takes `(std::string key, message)` for each of the `messages` of `E`, `list_entities`, and with a
+// `feed_retention` also `read_changes`. Requests take effect exactly once, and those of one sender
+// for one key in their order.
 template <class E>
 using entity_handle = typename entity_detail::handle_description<E>::handle;
 

@@ -64,6 +64,7 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
                                    const client_options& options,
                                    connect_mode mode = connect_mode::checked);
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode);
+caf::actor with_idempotency_key(const caf::actor& handle, std::string key);
 void run_until_stopped(const caf::actor& handle, const service_hooks& hooks);
 std::shared_ptr<machine> machine_of(std::unique_ptr<erased_state> state);
 
@@ -127,6 +128,16 @@ absl::StatusOr<caf::typed_actor<Signatures...>> with_read_mode(
   const auto second = untyped::with_read_mode(caf::actor_cast<caf::actor>(handle), mode);
   if (!second.ok()) return second.status();
   return caf::actor_cast<caf::typed_actor<Signatures...>>(*second);
+}
+
+// A handle for one write to this actor or to an entity. Within the `idempotency_window`, a write
+// with the same key gets the first one's result and has no effect, from whichever process it comes.
+// A key has 1 to 255 bytes.
+template <class... Signatures>
+caf::typed_actor<Signatures...> with_idempotency_key(const caf::typed_actor<Signatures...>& handle,
+                                                     std::string key) {
+  return caf::actor_cast<caf::typed_actor<Signatures...>>(
+      untyped::with_idempotency_key(caf::actor_cast<caf::actor>(handle), std::move(key)));
 }
 
 // As in service.h, for the node behind a handle. A client's handle is only ended. For a group's

@@ -286,6 +286,12 @@ std::vector<monitoring::group_health> host_vitals::health_of(const group_host& h
   return all;
 }
 
+std::shared_ptr<kind_monitor> host_vitals::entities_of(const group_host& host) {
+  for (const auto& kind : host.p_->replicas->kinds())
+    if (kind.monitor) return kind.monitor;
+  return nullptr;
+}
+
 shutdown_hook& host_vitals::shutdown_hook_of(const group_host& host) {
   return host.p_->before_shutdown;
 }

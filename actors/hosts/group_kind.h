@@ -14,6 +14,7 @@ namespace troupe {
 
 class api_port;
 class group_host;
+class kind_monitor;
 
 struct group_kind {
   std::string name;
@@ -29,6 +30,7 @@ struct group_kind {
   bool is_permanent = false;
   // Set by kind_of and entity_kind: adds the public messages of the kind with this name.
   std::function<absl::Status(const group_host&, const std::string&, api_port&)> add_to_api = {};
+  std::shared_ptr<kind_monitor> monitor = nullptr;  // set by entity_kind
 };
 
 // An extension of each replica's handle (raft::extension), which the host sets before `on_start`.

@@ -16,6 +16,9 @@ class feed_reader {
   std::vector<std::string> operator()(log_index at, std::optional<std::string_view> command) {
     const auto entry = command ? parse_entry(*command) : std::nullopt;
     const auto own = entry ? own_entry_in(*entry) : std::nullopt;
+    if (own && own->is<own_request::idempotent>() && own->has_needed_approval())
+      if (const auto request = codec::decode<idempotent_request>(own->payload))
+        return (*this)(at, request->entry);
     const auto envelope = own ? read_envelope(at, *own) : std::nullopt;
     if (at < from_) return {};
     const auto* note = notes_->find(at);

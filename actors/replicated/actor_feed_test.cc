@@ -90,6 +90,20 @@ TEST_F(actor_feed_test, a_feed_has_each_message_that_a_handler_took_as_that_hand
             (std::vector<std::string>{"order 3", "timer", "order 2", "response"}));
 }
 
+TEST_F(actor_feed_test, a_write_that_another_release_repeats_with_its_key_is_handled_and_fed_once) {
+  cluster c;
+  const auto older = add_node<feeding::shop<feeding::item>>(c);
+  const auto newer = add_nodes<feeding::shop<feeding::coloured_item>>(c).front();
+  EXPECT_EQ(ask(with_idempotency_key(older, "k"), feeding::order<feeding::item>{{7}, 1}), "1");
+  EXPECT_EQ(ask(with_idempotency_key(newer, "k"), newer_order{{7}, 1}), "1");
+  EXPECT_EQ(ask(with_idempotency_key(newer, "k"), newer_order{{7}, 2}),
+            "raft: the idempotency key was used with another message");
+  EXPECT_EQ(ask(with_idempotency_key(newer, ""), newer_order{{7}, 2}),
+            to_text(make_error(raft_errc::invalid)));
+  pass(std::chrono::seconds(1));
+  EXPECT_EQ(feed_of(c.nodes[2]), std::vector<std::string>{"order 1"});
+}
+
 TEST(feed_notes_test, entries_whose_notes_are_dropped_count_as_purged) {
   std::string incompressible(feed_notes::max_bytes, 0);
   std::ranges::generate(incompressible, [rng = std::mt19937(1)]() mutable { return rng(); });

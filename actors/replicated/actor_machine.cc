@@ -97,6 +97,7 @@ void actor_machine::begin_new_cluster(log_index last) {
 // get the old id and not notice a new life.
 void actor_machine::set_founding(uint64_t founding) {
   founding_ = founding;
+  on_founding(founding);
   commands_.answer.clear();
   queries_.answer.clear();
 }
@@ -112,21 +113,36 @@ void actor_machine::apply(log_index first, frames_view commands, frames& results
 
 void actor_machine::apply_one(std::string_view command) {
   const auto entry = parse_entry(command);
-  // The last envelope describes this command only if `position` is less than its count.
-  const auto position = at_.value - commands_.at.value - 1;
-  if (!entry) {
+  if (!entry)
     result_ = error_result(make_error(raft_errc::invalid));
-  } else if (const auto own = own_entry_in(*entry)) {
+  else if (const auto own = own_entry_in(*entry))
     apply_own(*own);
-  } else if (entry->since > version_) {
-    decline(too_early(*entry));
-  } else if (agenda_.is_full()) {
-    decline(error_result(make_error(raft_errc::busy)));
-  } else if (position >= commands_.count) {
-    write(*entry);
-  } else {
-    write(*entry, commands_.to_own, sender_in(commands_.what, position));
+  else
+    apply_request(*entry);
+}
+
+// Returns whether a handler has got it.
+bool actor_machine::apply_request(const message_entry& entry) {
+  if (entry.since > version_ || agenda_.is_full()) {
+    decline(entry.since > version_ ? too_early(entry) : full_machine_result());
+    return false;
   }
+  // The last envelope describes this command only if `position` is less than its count.
+  if (const auto position = at_.value - commands_.at.value - 1; position < commands_.count)
+    write(entry, commands_.to_own, sender_in(commands_.what, position));
+  else
+    write(entry);
+  return true;
+}
+
+void actor_machine::apply_idempotent(uint64_t window_ms, std::string_view payload) {
+  const auto request = codec::decode<idempotent_request>(payload).value_or(idempotent_request());
+  const auto entry = parse_entry(request.entry);
+  if (!entry) return;
+  auto& keys = library_.keys;
+  const auto record = keys.record_of(request, "", window_ms, own_types());
+  if (auto answer = keys.answer_to(record, own_types())) return decline(*std::move(answer));
+  if (apply_request(*entry)) keys.add(record, result_, agenda_.now());
 }
 
 // Answers the current entry without calling a handler. The note in the feed keeps subscribers from
@@ -153,6 +169,8 @@ void actor_machine::apply_own(const own_entry& entry) {
     apply_decision(entry);
   } else if (entry.is<own_request::outcomes>()) {
     result_ = apply_outcomes(entry.payload);
+  } else if (const auto* keyed = entry.as<own_request::idempotent>()) {
+    apply_idempotent(keyed->window_ms, entry.payload);
   } else if (const auto* life = entry.as<own_request::name_life>()) {
     name_life(life->identity, entry.payload);
   } else if (entry.is<own_request::fail_calls>()) {
@@ -339,8 +357,14 @@ void actor_machine::write(message_entry entry, const translator& to_own, client 
   give_up("it has no handler for message ", absl::Hex(entry.id, absl::kZeroPad8));
 }
 
-void actor_machine::set_time(log_time now) {
+// Keys expire only when the time rises, so that a repeated call changes nothing.
+void actor_machine::advance_time(log_time now) {
+  if (now > agenda_.now()) library_.keys.expire(now);
   agenda_.set_time(now);
+}
+
+void actor_machine::set_time(log_time now) {
+  advance_time(now);
   auto& clients = agenda_.clients();
   // `now` is the time of the batch that is applied next, so the following messages belong to the
   // next entry.
@@ -406,7 +430,6 @@ std::string actor_machine::answer_own(const own_entry& entry) {
   if (entry.is<own_request::waiting_calls>())
     return result_with(agenda_.calls().backlogs(agenda_.now().value));
   if (entry.is<own_request::failures>()) return result_with(failures());
-  if (entry.is<own_request::entity>()) return result_with(report_of(entry.payload));
   if (entry.is<own_request::news>())
     return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
   if (entry.is<own_request::description>()) return own_types().bytes();
@@ -423,7 +446,7 @@ std::string actor_machine::answer_own(const own_entry& entry) {
     return result_with(program_requirements{library_.agreed, own_types(), pending,
                                             library_.retired_at, entity_versions_in_use()});
   }
-  return "";
+  return answer_as_shard(entry);
 }
 
 call_batches actor_machine::pending_calls(const call_poll& poll) {

@@ -41,7 +41,7 @@ class actor_machine : public machine {
   // them.
   void set_clock(log_time /*now*/) override { queries_.count = 0; }
   log_time time_of_state() const override { return agenda_.now(); }
-  log_time due() const override { return agenda_.due(); }
+  log_time due() const override { return earlier_of(agenda_.due(), library_.keys.due()); }
   log_index effects_known_from() const override { return library_.feed.known_from(); }
   effect_reader begin_reading_effects(log_index from) const override {
     return read_feed(library_.feed, own_types(), from);
@@ -62,20 +62,26 @@ class actor_machine : public machine {
 
   const program_types& own_types() const { return state_->description().types; }
   bool open(const own_entry& entry, open_envelope& into) const;
+  // As set_time, but it runs no handler.
+  void advance_time(log_time now);
   library_state& library() { return library_; }
   const library_state& library() const { return library_; }
 
   // -- for the machine of a shard --
+  virtual void on_founding(uint64_t /*founding*/) {}
   virtual void on_decision(const agreed_types& /*agreed*/, log_index /*at*/) {}
   // Returns the entry's result.
   virtual std::string apply_outcomes(std::string_view /*payload*/) { return {}; }
   virtual entity_version_ranges entity_versions_in_use() const { return {}; }
   virtual entity_failures failures() const { return {}; }
-  virtual entity_report report_of(std::string_view /*type_and_key*/) const { return {}; }
+  // Returns nothing for an unknown query.
+  virtual std::string answer_as_shard(const own_entry& /*query*/) const { return {}; }
 
  private:
   void set_founding(uint64_t founding);
   void apply_one(std::string_view command);
+  bool apply_request(const message_entry& entry);
+  void apply_idempotent(uint64_t window_ms, std::string_view payload);
   void decline(std::string result);
   void apply_own(const own_entry& entry);
   void apply_envelope(const own_entry& entry);

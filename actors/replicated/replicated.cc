@@ -16,6 +16,7 @@
 #include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
+#include "actors/replicated/sessions/idempotent_message.h"
 #include "actors/replicated/typed_front.h"
 #include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
@@ -232,6 +233,10 @@ absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mo
   o.session = 0;
   o.reads = mode;
   return front::start(handle.home_system(), std::move(o));
+}
+
+caf::actor with_idempotency_key(const caf::actor& handle, std::string key) {
+  return add_idempotency_key(handle, std::move(key));
 }
 
 std::optional<raft> node_of(const caf::actor& handle) {

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV1",
                            types_section = "TROUPET1", large_state_section = "TROUPEV2",
-                           lives_section = "TROUPEL1";
+                           lives_section = "TROUPEL1", keys_section = "TROUPEI1";
 constexpr char agreed_part[] = "agreed", feed_part[] = "feed notes", agenda_part[] = "agenda",
                pause_part[] = "pause of calls", versions_part[] = "agreed versions";
 
@@ -97,9 +97,12 @@ source_ptr with_types(const library_state& library, const program_types& types, 
 
 // Release 0.4.0 would ignore the appendix. Once the state depends on the appendix, an empty
 // lives_section comes first, which makes that release refuse the snapshot.
-source_ptr with_agenda(const agenda& asked, source_ptr rest) {
+source_ptr with_agenda(const library_state& library, source_ptr rest) {
+  const auto& asked = library.asked;
   auto source =
       with_section(agenda_section, agenda_layout::save_outputs_and_timers(asked), std::move(rest));
+  if (library.keys.is_used())
+    source = with_section(keys_section, library.keys.save(), std::move(source));
   if (asked.required_version() < cluster_version::lives) return source;
   return with_section(lives_section, "", std::move(source));
 }
@@ -129,13 +132,13 @@ absl::Status load_types(std::string_view bytes, content& into) {
 source_ptr with_small_state(const library_state& library, const program_types& types,
                             std::string state, uint64_t omitted_fields) {
   auto last = with_types(library, types, nullptr, omitted_fields);
-  return with_agenda(library.asked, with_section(state_section, std::move(state), std::move(last)));
+  return with_agenda(library, with_section(state_section, std::move(state), std::move(last)));
 }
 
 source_ptr with_large_state(const library_state& library, const program_types& types,
                             source_ptr state) {
   auto last = with_section(large_state_section, "", std::move(state));
-  return with_agenda(library.asked, with_types(library, types, std::move(last)));
+  return with_agenda(library, with_types(library, types, std::move(last)));
 }
 
 // Release 0.3.0 cannot skip a section before the stream. So the snapshot gets the types only after
@@ -144,12 +147,15 @@ source_ptr with_own_stream(const library_state& library, const program_types& ty
                            source_ptr stream) {
   if (library.asked.required_version() >= cluster_version::envelopes)
     stream = with_types(library, types, std::move(stream));
-  return with_agenda(library.asked, std::move(stream));
+  return with_agenda(library, std::move(stream));
 }
 
 absl::StatusOr<content> read(section_reader& from, const program_types& own) {
   content found{own};
   TROUPE_TRY(from.take(lives_section).status());
+  TROUPE_TRY_LET(const auto keys, from.take(keys_section));
+  if (keys && !found.library.keys.load(*keys))
+    return absl::FailedPreconditionError("its idempotency keys cannot be read");
   TROUPE_TRY_LET(const auto asked, from.take(agenda_section));
   if (!asked || !agenda_layout::load_outputs_and_timers(found.library.asked, *asked))
     return absl::FailedPreconditionError("it is not of a replicated actor");

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/effects/client_agent.h"
 #include "actors/replicated/types/own_request.h"
+#include "actors/replicated/types/value_hash.h"
 
 namespace troupe {
 namespace {
@@ -33,7 +34,8 @@ class typed_bundles final : public bundle_wrapper {
     if (ids != ids_) {
       used_types used;
       for (const auto id : ids)
-        used[id] = {own_.messages.at(id).schema, codec::hash_of(own_.messages.at(id).result)};
+        if (const auto* type = own_.find(id))
+          used[id] = {type->schema, codec::hash_of(type->result)};
       types_ = codec::encode(used);
       ids_ = std::move(ids);
     }
@@ -53,6 +55,18 @@ class typed_bundles final : public bundle_wrapper {
       converted.add(own.ok() ? *own : unreadable(own.status()));
     }
     return converted;
+  }
+
+  std::optional<std::string> with_key(std::string_view command, const std::string& key) override {
+    const auto entry = parse_entry(command);
+    if (!entry || key.empty() || key.size() > idempotent_request::max_key_bytes)
+      return std::nullopt;
+    auto& schema = schemas_[entry->id];
+    if (!schema) schema = codec::schema::parse(own_.messages.at(entry->id).schema);
+    const auto fingerprint =
+        schema ? codec::hash_of_value(*schema, entry->body) : codec::hash_of(entry->body);
+    return bytes_of({own_request::idempotent{},
+                     codec::encode(idempotent_request{key, fingerprint, std::string(command)})});
   }
 
   uint64_t number_of(const caf::strong_actor_ptr& sender) override {
@@ -106,6 +120,7 @@ class typed_bundles final : public bundle_wrapper {
   std::vector<type_hash> ids_;
   std::string types_;
   envelope_answer answer_;
+  std::map<type_hash, std::optional<codec::schema>> schemas_;  // of the writes with keys
 };
 
 }  // namespace

@@ -113,6 +113,7 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     (b.add_if_public<T, Ms>(), ...);
     (b.add_output(id_of<Outputs>()), ...);
     d.outputs_have_life = has_life_in_outputs<T>;
+    d.idempotency_window = idempotency_window_of<T>();
     d.make_state = [] { return std::unique_ptr<erased_state>(new typed_state()); };
     add_retired(b, retired_of<T>());
     if constexpr (is_loadable) b.set_state(described_type::of<T>());

@@ -13,9 +13,9 @@ from testing.process import nodes, programs
 class Host(programs.Member):
 
     def __init__(self, test: unittest.TestCase, kind: str, number: int, raft_port: int,
-                 *flags: str) -> None:
+                 *flags: str, program: str = 'testing/api/shelves') -> None:
         self.api_port = nodes.free_ports()
-        super().__init__(test, 'testing/api/shelves', number, raft_port, *flags)
+        super().__init__(test, program, number, raft_port, *flags)
         self.command = ['env', f'AS={kind}', f'TROUPE_API_ADDRESS=127.0.0.1:{self.api_port}',
                         *self.command]
 

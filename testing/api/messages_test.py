@@ -3,6 +3,8 @@
 import collections
 import http.client
 import json
+import os
+import pathlib
 import signal
 import subprocess
 import threading
@@ -59,8 +61,54 @@ class MessagesTest(unittest.TestCase):
         for path, status in (('ann/clear', 404), ('a/b/put', 404), ('put', 404), ('/put', 400),
                              ('a%/put', 400), ('x' * 1025 + '/put', 400), ('ann/put?count=2', 400)):
             self.assertEqual(host.call('/shelf/' + path)[0], status, path)
-        self.assertEqual(host.call('/shelf/ann/put', Idempotency_Key='1')[0], 501)
+        for key in ('', '""', 'a,b', 'x' * 256):
+            self.assertEqual(host.call('/shelf/ann/put', Idempotency_Key=key)[0], 400, key)
         self.assertEqual(host.call('/shelf/ann/look'), (200, 6))
+
+    def test_a_key_gives_the_first_answer_at_any_host_and_after_a_restart_of_all(self):
+        for kind, path in (('actor', '/shelf'), ('entities', '/shelf/ann')):
+            cluster = hosts.start(self, kind, 2)
+            self.assertEqual(cluster[0].call(path + '/put', Idempotency_Key='k'), (200, 1))
+            cluster[0].call(path + '/tag', '{"marks":{"1":true,"2":true}}', Idempotency_Key='t')
+            cluster[0].process.terminate()  # with a snapshot
+            cluster[0].end()
+            cluster[1].kill()
+            for host in [host.start() for host in cluster]:
+                host.await_api()
+                self.assertEqual(host.call(path + '/put', {'count': 1}, Idempotency_Key='"k"'),
+                                 (200, 1))
+                self.assertEqual(host.call(path + '/put', {'count': 2}, Idempotency_Key='k'),
+                                 error(422, 'the idempotency key was used with another message'))
+                self.assertEqual(host.call(path + '/tag', '{"marks":[[2,true],[1,true]]}',
+                                           Idempotency_Key='t'), (200, {}))
+                self.assertEqual(host.call(path + '/look', Idempotency_Key='k'), (200, 3))
+
+    def test_an_export_moves_the_entities_to_another_number_of_shards(self):
+        (old,), (new,) = hosts.start(self, 'entities', 1), hosts.start(self, 'more_shards', 1)
+        file, copy = pathlib.Path(old.directory, 'in'), pathlib.Path(old.directory, 'out')
+        lines = [json.dumps({'type': 'shelf', 'key': f'k{n}', 'state': {'count': n}})
+                 for n in range(3000)]
+        file.write_text('\r\n'.join([*lines, '{"type": "shelf", "key": "x"}']), 'utf-8-sig')
+        ctl.do(old, 'entities')
+        self.assertIn('line 3001: it has no state; nothing was written',
+                      ctl.run(old.raft_port, 'entities', 'import', file, timeout=30)[2])
+        file.write_text('\n'.join([lines[0], lines[0]]), 'utf-8')
+        self.assertIn('line 2: an earlier line has this type and key',
+                      ctl.run(old.raft_port, 'entities', 'import', file, timeout=30)[2])
+        self.assertEqual(ctl.do(old, 'entities', 'list'), '')
+        file.write_text('\n'.join(lines), 'utf-16')
+        ctl.do(old, 'entities', 'import', str(file))
+        old.call('/shelf/%FF/put')
+        ctl.do(old, 'entities', 'freeze')
+        self.assertEqual(old.call('/shelf/k1/put')[0], 503)
+        ctl.do(old, 'entities', 'export', str(copy))
+        ctl.do(new, 'entities', 'import', str(copy))
+        self.assertEqual(ctl.do(new, 'entities'), 'store::shelf: 3001\n')
+        self.assertCountEqual(ctl.do(new, 'entities', 'export', '-').splitlines(),
+                              copy.read_text('utf-8').splitlines())
+        self.assertEqual(new.call('/shelf/%FF/put'), (200, 2))
+        self.assertEqual(ctl.run(new.raft_port, 'entities', 'import', copy, timeout=30)[0], 4)
+        self.assertEqual(new.call('/shelf/%FF/look'), (200, 2))
 
     def test_an_actor_keeps_what_it_did_before_an_error_and_says_so(self):
         host, = hosts.start(self, 'actor', 1)
@@ -88,6 +136,7 @@ class MessagesTest(unittest.TestCase):
         cluster = hosts.start(self, 'actor', 2, '--troupe.request-timeout=3s')
         nodes.await_until('a leader', lambda: cluster[0].call('/shelf/look') == (200, 0), 60)
         cluster[1].process.send_signal(signal.SIGSTOP)
+        os.waitpid(cluster[1].process.pid, os.WUNTRACED)  # until all its threads have stopped
         status, body = cluster[0].call('/shelf/put')
         self.assertIn((status, body['may_have_taken_effect']), [(503, False), (504, True)])
         self.assertEqual(cluster[0].call('/shelf/look')[0], 503)

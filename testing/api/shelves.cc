@@ -1,4 +1,5 @@
-// A struct with public messages. The variable AS makes it an "actor", "groups" or "entities".
+// A struct with public messages. The variable AS makes it an "actor", "groups", "entities", or
+// "more_shards" of entities.
 #include <cstdlib>
 #include <map>
 
@@ -63,6 +64,12 @@ struct shelf {
 };
 auto inspect(auto& f, shelf& s) { return TROUPE_FIELDS(f, s.count); }
 
+struct wide_shelf : shelf {
+  static constexpr const char* log_name = "store::shelf";
+  static constexpr size_t shard_count = 4;
+};
+auto inspect(auto& f, wide_shelf& s) { return TROUPE_FIELDS(f, s.count); }
+
 // It takes the same messages, and none is public.
 struct vault {
   using messages = troupe::types<look>;
@@ -82,6 +89,8 @@ void caf_main(caf::actor_system& system, const troupe::host_config& config) {
   if (as == "actor") return run_until_stopped(value_or_exit(spawn_replicated<shelf>(system)));
   if (as == "entities")
     return run_until_stopped(std::get<0>(value_or_exit(spawn_entities<shelf>(system))));
+  if (as == "more_shards")
+    return run_until_stopped(std::get<0>(value_or_exit(spawn_entities<store::wide_shelf>(system))));
   if (as != "groups") return run_until_stopped(value_or_exit(spawn_replicated<vault>(system)));
   run_until_stopped(value_or_exit(start_group_host(system, value_or_exit(options_of(config)),
                                                    {kind_of<shelf>(), kind_of<vault>()})));

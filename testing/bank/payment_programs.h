@@ -36,10 +36,10 @@ struct credit_with_moved_field : credit {
 struct pay {
   std::string to;
   int64_t cents = 0, delay_ms = 0;
-  bool throws = false;
+  bool throws = false, needs_approval = false;
 
   friend auto inspect(auto& f, pay& m) {
-    return TROUPE_FIELDS(f, m.to, m.cents, m.delay_ms, m.throws);
+    return TROUPE_FIELDS(f, m.to, m.cents, m.delay_ms, m.throws, m.needs_approval);
   }
 };
 // Its money has left when it was set.
@@ -51,6 +51,14 @@ struct payment_due {
 
   friend auto inspect(auto& f, payment_due& m) { return TROUPE_FIELDS(f, m.to, m.cents); }
 };
+// A task. The payment goes on at its response, so a lost or doubled one shows in the balances.
+struct approve {
+  using result = int64_t;  // its `cents`
+  std::string to;
+  int64_t cents = 0;
+  uint64_t nonce = 0;
+  friend auto inspect(auto& f, approve& t) { return TROUPE_FIELDS(f, t.to, t.cents, t.nonce); }
+};
 struct balance {
   friend auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
 };
@@ -60,15 +68,20 @@ struct account {
   static constexpr std::string_view log_name = "account";
   using messages = troupe::types<Credit, pay, balance>;
   using timers = troupe::types<Timer>;
+  using tasks = troupe::types<approve>;
   using responses = troupe::types<troupe::response<Credit, int64_t>>;
   using effects = troupe::entity_effects<account>;
   static constexpr size_t shard_count = 2;
+  // A slow reader misses erasures, and no jump of a clock ends a key's window.
+  static constexpr std::chrono::seconds feed_retention{2};
+  static constexpr std::chrono::years idempotency_window{100};
   static constexpr bool has_fees = std::is_same_v<Credit, credit_with_fee>;
   int64_t cents = 0, fees = 0;
 
   int64_t on(const Credit& m, effects& fx) {
     cents += m.cents;
     if constexpr (has_fees) fees += m.fee;
+    if (m.note == "erase") fx.erase();
     if (fx.key() == "closed") throw std::runtime_error("closed");
     return cents;
   }
@@ -76,7 +89,9 @@ struct account {
   int64_t on(const pay& m, effects& fx) {
     const auto paid = 1 + static_cast<int64_t>(rng() % m.cents);
     cents -= paid;
-    if (m.delay_ms > 0)
+    if (m.needs_approval)
+      fx.run(approve{m.to, paid, rng()});
+    else if (m.delay_ms > 0)
       fx.after(std::chrono::milliseconds(rng() % m.delay_ms), Timer{m.to, paid});
     else
       on(Timer{m.to, paid}, fx);
@@ -92,6 +107,9 @@ struct account {
   }
   void on(const troupe::response<Credit, int64_t>& r) {
     if (!r.result && !r.is_result_lost) cents += r.request.cents;
+  }
+  static void on(const troupe::response<approve, int64_t>& r, effects& fx) {
+    on(Timer{r.request.to, r.result.value_or(r.request.cents)}, fx);
   }
   int64_t on(const balance& /*m*/) const { return cents; }
 
@@ -112,3 +130,4 @@ using release_with_renamed_timer = account<credit_with_fee, payment_due<1>>;
 }  // namespace payments
 
 TROUPE_MESSAGE_TYPES(410, payments::credit, payments::pay, payments::balance);
+TROUPE_MESSAGE_TYPES(440, payments::approve, troupe::changes<payments::first_release>);

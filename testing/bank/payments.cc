@@ -8,6 +8,8 @@
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/entities/key_router.h"
+#include "actors/replicated/entities/shard_machine.h"
+#include "actors/replicated/entities/task_courier.h"
 #include "testing/bank/deployment.h"
 #include "testing/bank/payment_programs.h"
 #include "testing/bank/side_shards.h"
@@ -45,16 +47,101 @@ class payers final : public actor_guests {
 
   static std::string name_of(uint64_t number) { return "account-" + std::to_string(number); }
 
-  void connect(std::vector<peer_actor> first_shard, std::vector<peer_actor> second_shard) {
+  void connect(const std::vector<peer_actor>& first_shard,
+               const std::vector<peer_actor>& second_shard) {
     const auto& client = entity_detail::handle_description<payments::first_release>::get();
-    handle_ = keep(entity_detail::route_by_key({open_handle(std::move(first_shard), client),
-                                                open_handle(std::move(second_shard), client)}))
-                  .address();
+    for (auto* handle : {&handle_, &second_handle_})
+      *handle = keep(entity_detail::route_by_key(
+                         {open_handle(first_shard, client), open_handle(second_shard, client)},
+                         nullptr, client.feed))
+                    .address();
+    follow(handle_);
   }
+
+  // -- tasks --
+
+  void start_worker() {
+    const auto worker = keep(system().spawn([this](caf::event_based_actor* self) -> caf::behavior {
+      return {[this, self](const std::string& id, const payments::approve& t) {
+        approve(id, t, self->make_response_promise());
+        return caf::delegated<int64_t>();
+      }};
+    }));
+    using std::chrono::milliseconds;
+    workers_->add(entity_detail::task_worker::of<payments::approve>(
+        worker, {.timeout = milliseconds(200),
+                 .first_backoff = milliseconds(20),
+                 .longest_backoff = milliseconds(100),
+                 .max_attempts = where().chance.below(4),
+                 .max_running = 2 + where().chance.below(30)}));
+    worker->attach_functor([workers = workers_] { workers->clear(); });
+  }
+
+  void approve(const std::string& id, const payments::approve& t, caf::response_promise promise) {
+    if (task_ids_.emplace(t.nonce, id).first->second != id) complain("a task has two ids");
+    if (nonces_.emplace(id, t.nonce).first->second != t.nonce) complain("two tasks have one id");
+    auto& chance = where().chance;
+    if (chance.chance(0.3))
+      return compat::deliver(promise, caf::make_message(make_error(raft_errc::unreachable)));
+    call_after(std::chrono::milliseconds(chance.chance(0.1) ? 300 : 1),
+               [promise, cents = t.cents]() mutable { promise.deliver(cents); });
+  }
+
+  // -- the feed --
+
+  // It ends with its handle, or when the accounts are audited.
+  void follow(const caf::actor_addr& handle) {
+    if (handle != handle_) return;
+    const bool is_last = is_audited();
+    const auto on_page = [=, this](const changes<payments::first_release>& page) {
+      if (handle != handle_) return;
+      auto& chance = where().chance;
+      if (is_last || chance.chance(0.8)) apply(page);
+      if (is_last && page.is_caught_up) return audit_read_model();
+      call_after(std::chrono::milliseconds(!where().calm && chance.chance(0.05) ? 3000 : 100),
+                 [=, this] { follow(handle); });
+    };
+    const auto on_error = [=, this, present = presence()](const caf::error& e) {
+      if (!*present) return;
+      if (e != raft_errc::not_ready) complain("the reader got " + to_text(e));
+      call_after(std::chrono::milliseconds(100), [=, this] { follow(handle); });
+    };
+    keep(system().spawn([=, to = caf::actor_cast<caf::actor>(handle),
+                         cursor = cursor_](caf::event_based_actor* self) {
+      self->request(to, caf::infinite, read_changes{cursor}).then(on_page, on_error);
+    }));
+  }
+
+  void apply(const changes<payments::first_release>& page) {
+    if (page.starts_over) read_model_.clear();
+    for (const auto& [key, state] : page.all) {
+      if (state)
+        read_model_[key] = state->cents;
+      else
+        read_model_.erase(key);
+    }
+    cursor_ = page.cursor;
+  }
+
+  void audit_read_model() {
+    const auto on_page = [this](const entity_keys& page) {
+      if (!std::ranges::equal(page.keys, read_model_, {}, {},
+                              [](const auto& a) { return a.first; }))
+        complain("the listing has other keys than the read model");
+      std::erase_if(read_model_, [](const auto& a) { return a.first.starts_with("guest"); });
+      if (read_model_ != expected_) complain("the read model differs from the accounts");
+      settle();
+    };
+    insist<entity_keys>(handle_, on_page, list_entities{});
+  }
+
+  // -- the cluster --
 
   void begin_side_life(const actor_description& release) {
     if (const auto begun = side_.begin_life(where().nodes, release, backup_); !begun.ok())
       return complain(begun.ToString());
+    for (const auto& node : side_.nodes())
+      attach_task_courier(node, entity_detail::program_of(release), workers_);
     connect({side_.server(0)}, {side_.server(1)});
   }
 
@@ -72,6 +159,7 @@ class payers final : public actor_guests {
   }
 
   void start_clients() override {
+    start_worker();
     const auto& groups = where().nodes.groups();
     if (restores_)
       begin_side_life(program());
@@ -92,9 +180,13 @@ class payers final : public actor_guests {
           entity_detail::group_of_shard(i),
           [links = links_to(where().nodes.groups().at(i))] { return links; });
     attach_couriers(system(), replica, releases_.program_at(replica.id()), nullptr);
+    attach_task_courier(replica, entity_detail::program_of(releases_.program_at(replica.id())),
+                        workers_);
   }
 
   void change_releases() {
+    // A payment takes up to six commits in a row, which such disks would not finish in time.
+    if (where().calm) replace_slow_disks();
     call_after(std::chrono::milliseconds(100), [this] { change_releases(); });
     auto& nodes = where().nodes;
     for (const auto& g : nodes.groups())
@@ -119,6 +211,8 @@ class payers final : public actor_guests {
     }
   }
 
+  // -- payments --
+
   void go_on() {
     if (where().stopped && open_requests() == 0) return audit_all();
     call_after(where().chance.between(duration(0), std::chrono::milliseconds(40)),
@@ -133,28 +227,34 @@ class payers final : public actor_guests {
     const payments::pay m{chance.chance(0.8) ? name_of(chance.below(account_count)) : "closed",
                           static_cast<int64_t>(1 + chance.below(100)),
                           chance.chance(0.3) ? static_cast<int64_t>(1 + chance.below(500)) : 0,
-                          chance.chance(0.1)};
-    const auto on_result = [this, from, m](int64_t paid) {
+                          chance.chance(0.1), chance.chance(0.2)};
+    const auto on_result = [this, from, m, first = std::make_shared<int64_t>(0)](int64_t paid) {
       if (m.throws) complain("a handler that threw has a result");
-      if (m.to == "closed") return;
+      const auto earlier = std::exchange(*first, paid);
+      if (earlier != 0 && earlier != paid) complain("a repeated payment has another result");
+      if (m.to == "closed" || earlier != 0) return;
       expected_[from] -= paid;
       expected_[m.to] += paid;
     };
-    insist<int64_t>(handle_, on_result, from, m);
+    if (chance.chance(0.1))
+      insist<int64_t>(
+          handle_, [](int64_t /*balance*/) {}, "guest-" + std::to_string(chance.below(8)),
+          payments::credit{1, chance.chance(0.5) ? "erase" : ""});
+    if (chance.chance(0.8)) return insist<int64_t>(handle_, on_result, from, m);
+    const auto key = std::to_string(++last_key_);
+    for (const auto& handle : {handle_, second_handle_})
+      insist<int64_t>(
+          keep(untyped::with_idempotency_key(caf::actor_cast<caf::actor>(handle), key)).address(),
+          on_result, from, m);
   }
 
+  bool is_audited() const { return settled_ == account_count; }
   void settle() {
     if (++settled_ > expected_.size()) side_.remove();
   }
 
   void audit_all() {
     for (const auto& [key, cents] : expected_) audit(key);
-    const auto on_page = [this](const entity_keys& page) {
-      if (!std::ranges::equal(page.keys, expected_, {}, {}, [](const auto& a) { return a.first; }))
-        complain("the listing has other keys than the accounts");
-      settle();
-    };
-    insist<entity_keys>(handle_, on_page, list_entities{});
   }
 
   // No money leaves an account any more, so a balance only grows. Money that is lost never arrives,
@@ -183,7 +283,14 @@ class payers final : public actor_guests {
   side_shards::backup backup_{nullptr, nullptr};
   std::map<std::string, int64_t> expected_in_backup_;
 
-  caf::actor_addr handle_;
+  const std::shared_ptr<entity_detail::task_workers> workers_ =
+      std::make_shared<entity_detail::task_workers>();
+  std::map<uint64_t, std::string> task_ids_;
+  std::map<std::string, uint64_t> nonces_;
+  std::map<std::string, int64_t> read_model_;
+  std::string cursor_;
+  uint64_t last_key_ = 0;
+  caf::actor_addr handle_, second_handle_;
   std::map<std::string, int64_t> expected_;  // when all accepted payments are done
   uint64_t settled_ = 0;
 };

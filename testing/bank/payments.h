@@ -3,6 +3,10 @@
 // faults are, each account ends with exactly what the answers have said, and a listing has each
 // account once.
 //
+// Some payments wait for a task, whose worker fails and hangs. Some are sent twice, through two
+// handles, with one idempotency key. A reader of the feed loses pages and pauses, and must end
+// equal to the entities.
+//
 // In half of the seeds the hosts manage themselves. In most they get good and faulty releases at
 // random. No good release may halt, and no shard may move to a host with a faulty one.
 //

@@ -17,6 +17,7 @@ class side_shards {
   absl::Status begin_life(cluster& beside, const actor_description& program, const backup& from);
   backup take_backup() const;
   void remove();
+  const std::vector<raft>& nodes() const { return nodes_; }
   const peer_actor& server(size_t shard) const { return shards_.at(shard).server(); }
 
  private:

@@ -1104,7 +1104,7 @@ _ENTITIES = [
         name = "let_a_write_overtake_a_postponed_one",
         why = "A sender's requests for one key lose their order.",
         file = "actors/replicated/entities/evaluation.cc",
-        edits = [_swap("postponed_.contains(m->to)", "false")],
+        edits = [_swap("postponed_.contains(m.to)", "false")],
         checks = {"shard": "outcomes_test.a_full_queue_postpones_only_its_key_until_the_target_has_stalled"},
     ),
     dict(

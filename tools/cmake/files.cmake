@@ -243,6 +243,7 @@ set(troupe_library_units
     actors/replicated/actor_machine.cc
     actors/replicated/actor_snapshot.cc
     actors/replicated/description_builder.cc
+    actors/replicated/idempotency_table.cc
     actors/replicated/replicated.cc
     actors/replicated/snapshot_layout.cc
     actors/replicated/typed_front.cc"
@@ -266,9 +267,13 @@ set(troupe_library_units
     actors/replicated/effects/output_courier.cc
     actors/replicated/effects/timer_table.cc"
   "actors/replicated/entities/agenda_index.cc
+    actors/replicated/entities/change_index.cc
+    actors/replicated/entities/change_reader.cc
     actors/replicated/entities/due_work.cc
     actors/replicated/entities/entities.cc
+    actors/replicated/entities/entity_import.cc
     actors/replicated/entities/entity_memory.cc
+    actors/replicated/entities/entity_metrics.cc
     actors/replicated/entities/entity_report.cc
     actors/replicated/entities/entity_table.cc
     actors/replicated/entities/entity_write.cc
@@ -280,11 +285,15 @@ set(troupe_library_units
     actors/replicated/entities/outcome_encoder.cc
     actors/replicated/entities/outcome_maker.cc
     actors/replicated/entities/shard_draft.cc
+    actors/replicated/entities/shard_feed.cc
     actors/replicated/entities/shard_machine.cc
     actors/replicated/entities/shard_program.cc
     actors/replicated/entities/shard_state.cc
     actors/replicated/entities/shard_store.cc
-    actors/replicated/entities/state_patch.cc"
+    actors/replicated/entities/shard_tasks.cc
+    actors/replicated/entities/state_patch.cc
+    actors/replicated/entities/task_courier.cc
+    actors/replicated/entities/task_table.cc"
   "actors/replicated/json/from_json.cc
     actors/replicated/json/json_form.cc
     actors/replicated/json/json_parser.cc
@@ -294,6 +303,7 @@ set(troupe_library_units
   "actors/replicated/sessions/deduplicator.cc
     actors/replicated/sessions/exactly_once.cc
     actors/replicated/sessions/front.cc
+    actors/replicated/sessions/idempotent_message.cc
     actors/replicated/sessions/reply_queue.cc
     actors/replicated/sessions/request_queue.cc
     actors/replicated/sessions/retry_rules.cc
@@ -312,6 +322,7 @@ set(troupe_library_units
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
     actors/replicated/types/schema.cc
+    actors/replicated/types/value_hash.cc
     actors/replicated/types/value_size.cc"
   "actors/runtime/compat/errors.cc
     actors/runtime/compat/io.cc
@@ -471,6 +482,10 @@ set(troupe_ctl_units
     tools/ctl/common/admin.cc
     tools/ctl/common/app_identifiers.cc
     tools/ctl/common/command.cc
+    tools/ctl/entities/entity_commands.cc
+    tools/ctl/entities/export_entities.cc
+    tools/ctl/entities/import_entities.cc
+    tools/ctl/entities/shard_set.cc
     tools/ctl/groups/each_group.cc
     tools/ctl/groups/group_commands.cc
     tools/ctl/keys/bulk_writer.cc
@@ -482,7 +497,6 @@ set(troupe_ctl_units
     tools/ctl/offline/restore_command.cc
     tools/ctl/offline/trace_command.cc
     tools/ctl/groups/call_pauses.cc
-    tools/ctl/groups/entity_commands.cc
     tools/ctl/groups/host_backup.cc
     tools/ctl/groups/host_check.cc
     tools/ctl/groups/host_commands.cc
@@ -585,6 +599,7 @@ set(troupe_headers
   "actors/hosts/host_survey.h"
   "actors/hosts/host_vitals.h"
   "actors/hosts/journal_writer.h"
+  "actors/hosts/kind_monitor.h"
   "actors/hosts/known_hosts.h"
   "actors/hosts/last_announcement.h"
   "actors/hosts/leader_balance.h"
@@ -873,10 +888,15 @@ set(troupe_headers
   "actors/replicated/effects/timer_delay.h"
   "actors/replicated/effects/timer_table.h"
   "actors/replicated/entities/agenda_index.h"
+  "actors/replicated/entities/change_index.h"
+  "actors/replicated/entities/change_reader.h"
+  "actors/replicated/entities/changes.h"
   "actors/replicated/entities/due_work.h"
   "actors/replicated/entities/entity_check.h"
   "actors/replicated/entities/entity_effects.h"
+  "actors/replicated/entities/entity_import.h"
   "actors/replicated/entities/entity_memory.h"
+  "actors/replicated/entities/entity_metrics.h"
   "actors/replicated/entities/entity_report.h"
   "actors/replicated/entities/entity_table.h"
   "actors/replicated/entities/entity_write.h"
@@ -891,13 +911,20 @@ set(troupe_headers
   "actors/replicated/entities/queue_usage.h"
   "actors/replicated/entities/shard.h"
   "actors/replicated/entities/shard_draft.h"
+  "actors/replicated/entities/shard_feed.h"
   "actors/replicated/entities/shard_machine.h"
   "actors/replicated/entities/shard_messages.h"
   "actors/replicated/entities/shard_program.h"
+  "actors/replicated/entities/shard_requests.h"
   "actors/replicated/entities/shard_state.h"
   "actors/replicated/entities/shard_store.h"
+  "actors/replicated/entities/shard_tasks.h"
   "actors/replicated/entities/state_patch.h"
+  "actors/replicated/entities/task_courier.h"
+  "actors/replicated/entities/task_table.h"
+  "actors/replicated/entities/task_worker.h"
   "actors/replicated/handler.h"
+  "actors/replicated/idempotency_table.h"
   "actors/replicated/json/json.h"
   "actors/replicated/json/json_form.h"
   "actors/replicated/json/json_parser.h"
@@ -910,6 +937,7 @@ set(troupe_headers
   "actors/replicated/sessions/bundle_wrapper.h"
   "actors/replicated/sessions/deduplicator.h"
   "actors/replicated/sessions/front.h"
+  "actors/replicated/sessions/idempotent_message.h"
   "actors/replicated/sessions/repeat_log.h"
   "actors/replicated/sessions/reply_queue.h"
   "actors/replicated/sessions/request_queue.h"
@@ -949,6 +977,7 @@ set(troupe_headers
   "actors/replicated/types/schema.h"
   "actors/replicated/types/storable.h"
   "actors/replicated/types/struct_options.h"
+  "actors/replicated/types/value_hash.h"
   "actors/replicated/types/value_size.h"
   "actors/replicated/types/writer.h"
   "actors/replicated_actor.h"
@@ -988,6 +1017,7 @@ set(troupe_headers
   "actors/status_page_options.h"
   "actors/status_pages.h"
   "actors/system_config.h"
+  "actors/tasks.h"
   "actors/transport.h"
   "actors/transport_network.h"
   "actors/wrapper_hooks.h"

@@ -200,6 +200,9 @@ command_result run_at(session s, const command& given, std::vector<std::string> 
     line[i] = absl::StrCat(id.value);
   }
   TROUPE_TRY_LET(const auto act, std::get<parser>(given.run)(words(line).subspan(1)));
+  if (std::ranges::count(entity_commands(), line[0], &command::name) > 0 &&
+      !absl::GetFlag(FLAGS_group).empty())
+    return absl::InvalidArgumentError("--group: this command finds its shards itself");
   for (const auto of_hosts :
        {group_commands(), host_commands(), managed_commands(), entity_commands()})
     if (std::ranges::count(of_hosts, line[0], &command::name) > 0) return act(s);

@@ -7,7 +7,7 @@ from tools.lint import cpp_text
 
 COMMON = 'actors/runtime/compat/common_names.txt'
 TYPE_IDS = 'actors/protocol/messages/type_ids.h'
-ENTITY_TYPE_IDS = 'actors/replicated/entities/keys.h'
+ENTITY_TYPE_IDS = ('actors/replicated/entities/changes.h', 'actors/replicated/entities/keys.h')
 
 # Those in testing/ are programs for CAF 0.17 that must keep working as they are.
 _EXEMPT = ('actors/runtime/', 'tools/package/built_with.h',
@@ -50,7 +50,7 @@ def only_common_names(texts: dict[str, str]) -> Found:
 
 def messages_have_type_ids(texts: dict[str, str]) -> Found:
     """Each type in the signature of one of the library's actors is in the list."""
-    lists = texts[TYPE_IDS] + texts.get(ENTITY_TYPE_IDS, '')
+    lists = texts[TYPE_IDS] + ''.join(texts.get(path, '') for path in ENTITY_TYPE_IDS)
     listed = set(re.findall(r'\w+', cpp_text.code_only(lists)))
     for path, text in _sources(texts):
         if not path.startswith('actors/') or path.endswith('_test.cc'):

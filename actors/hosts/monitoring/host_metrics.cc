@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/hosts/host_vitals.h"
+#include "actors/hosts/kind_monitor.h"
 #include "actors/hosts/placement/announcement_json.h"
 #include "actors/prometheus/raft_metrics.h"
 
@@ -58,7 +59,8 @@ void add_counts(const group_metrics& all, exposition& to) {
 void add_entity_memory(const group_metrics& all, exposition& to) {
   for (const auto& [name, m] : all) {
     if (!name.starts_with("entities-") || is_down(m) || !m.usage.data) continue;
-    to.gauge("troupe_data_bytes", "Memory of the entities, timers and calls on this host.",
+    to.gauge("troupe_data_bytes",
+             "Memory of the entities on this host, with their effects and idempotency keys.",
              m.usage.data->size.value);
     to.gauge("troupe_maxmemory_bytes", "The limit for that: entity-memory.",
              m.usage.data->limit.value);
@@ -121,6 +123,7 @@ void add_host_metrics(const group_host& host, group_series series, exposition& t
       "Targets of calls and receivers of outputs that this host's leaders do not get through to.",
       stalled_deliveries);
   add_entity_memory(all, to);
+  if (const auto entities = host_vitals::entities_of(host)) entities->add_metrics(to);
   add_host(host, to);
   if (const auto last = host_vitals::announcement_of(host)) add_moves(*last, to);
   if (series == group_series::each) add_each(all, to);

@@ -7,6 +7,7 @@
 #include "actors/hosts/all_groups.h"
 #include "actors/hosts/group_health.h"
 #include "actors/hosts/host_vitals.h"
+#include "actors/hosts/kind_monitor.h"
 #include "actors/hosts/placement/announcement_json.h"
 #include "actors/operations/monitoring/last_lines.h"
 #include "actors/operations/monitoring/page_content.h"
@@ -38,6 +39,7 @@ struct survey {
   std::vector<group_health> groups;  // worst first
   std::string why_unready;
   json placement;  // null unless the hosts manage themselves
+  json entities;   // null if it has none
 };
 
 json group_json(const group_health& g) {
@@ -162,6 +164,8 @@ class host_source final : public page_source {
       if (host.reaches(id)) s.answering.insert(id);
     if (const auto last = host_vitals::announcement_of(host))
       s.placement = planning::json_of(*last);
+    if (const auto entities = host_vitals::entities_of(host))
+      s.entities = json::parse(entities->json());
     s.groups = host_vitals::health_of(host);
     s.why_unready = judge_readiness(host, s);
     std::ranges::sort(s.groups, is_worse);
@@ -195,6 +199,7 @@ class host_source final : public page_source {
               {"takes_writes", !s->disk.full}}},
             {"hosts", hosts_in(*s)},
             {"placement", s->placement},
+            {"entities", s->entities},
             {"counts", counts},
             {"matches", matches},
             {"groups", std::move(groups)}};

@@ -8,6 +8,11 @@
 
 namespace troupe {
 
+struct api_request {
+  std::string key, body;
+  std::string idempotency_key;  // empty: none
+};
+
 struct api_operation {
   // What its request and result are called among the `schemas`.
   std::string schema_name() const;
@@ -17,9 +22,9 @@ struct api_operation {
   std::string type, key_name, message;
   bool is_read = false;
   std::string schemas = "{}";  // JSON, for the components of OpenAPI
-  // Runs in the port's thread, and must not block.
-  std::function<void(const std::string& key, const std::string& body, http::responder respond)>
-      call = {};
+  // Returns the function that sends the request, or null if it has responded already. Both run in
+  // the port's thread, and must not block.
+  std::function<std::function<void()>(const api_request& request, http::responder respond)> call;
 };
 
 enum class api_effect : uint8_t { none, possible };

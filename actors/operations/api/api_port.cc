@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "actors/member.h"
 #include "actors/network/sockets.h"
 #include "actors/operations/api/openapi.h"
 #include "actors/operations/service/periodic.h"
@@ -49,6 +50,18 @@ absl::StatusOr<std::shared_ptr<tls_settings>> load_api_certificate(const api_por
   return tls;
 }
 
+// The IETF's draft puts the key in quotes, and most clients do not. Two such headers have been
+// joined by a comma.
+std::optional<std::string> idempotency_key_in(const http::request& r) {
+  constexpr size_t max_bytes = 255;
+  if (!r.headers.contains("idempotency-key")) return "";
+  auto key = r.header("idempotency-key");
+  if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"'))
+    key = key.substr(1, key.size() - 2);
+  if (key.empty() || key.size() > max_bytes || absl::StrContains(key, ',')) return std::nullopt;
+  return key;
+}
+
 http::reply with_header(http::reply made, const char* line) {
   absl::StrAppend(&made.headers, line, "\r\n");
   return made;
@@ -79,13 +92,12 @@ absl::Status api_port::listen(const member_options& options) {
   // Above the minute of common load balancers, so that those close an idle connection first.
   constexpr std::chrono::seconds idle_timeout(75);
   const auto& o = options.api;
-  const auto at = parse_endpoint(o.address);
-  if (!at || at->port == 0)
-    return wrong_api_option("api-address", "'", o.address, "' is not HOST:PORT");
+  TROUPE_TRY(check_addresses("api-address", {o.address}));
+  const auto at = parse_endpoint(o.address).value_or(endpoint());
   if (o.max_connections == 0) return wrong_api_option("api-max-connections", "must be at least 1");
-  own_name_ = at->host;
+  own_name_ = at.host;
   TROUPE_TRY_LET(const auto tls, load_api_certificate(o));
-  auto socket = listen_on(*at);
+  auto socket = listen_on(at);
   if (!socket.ok())
     return absl::UnavailableError(
         absl::StrCat("api-address: cannot listen on ", o.address, ": ", socket.status().message()));
@@ -145,8 +157,6 @@ std::optional<http::reply> api_port::check(const http::request& head) {
   if (const auto coding = head.header("content-encoding");
       !coding.empty() && !absl::EqualsIgnoreCase(coding, "identity"))
     return api_error(415, "the body must have no Content-Encoding");
-  if (head.headers.contains("idempotency-key"))
-    return api_error(501, "Idempotency-Key is not supported");
   return std::nullopt;
 }
 
@@ -170,7 +180,7 @@ http::handler::pending api_port::handle(http::request whole, http::responder res
   return {};
 }
 
-void api_port::route(const http::request& r, http::responder respond) const {
+void api_port::route(const http::request& r, http::responder respond) {
   if (r.path == document_path) return respond({{200, document_, "application/json"}});
   std::vector<std::string> parts = absl::StrSplit(r.path, '/');
   for (auto& part : parts) {
@@ -188,7 +198,17 @@ void api_port::route(const http::request& r, http::responder respond) const {
     return respond(api_error(
         404, absl::StrCat("the path is /", o.type, has_key ? "/{" + o.key_name + "}/" : "/",
                           o.message, has_key ? ", with %2F for a '/' in the " + o.key_name : "")));
-  o.call(has_key ? parts[2] : "", r.body, std::move(respond));
+  auto idempotency_key = idempotency_key_in(r);
+  if (!idempotency_key)
+    return respond(api_error(400, "send one Idempotency-Key of 1 to 255 bytes, without a comma"));
+  auto send =
+      o.call({has_key ? parts[2] : "", r.body, *std::move(idempotency_key)}, std::move(respond));
+  if (send) unsent_.push_back(std::move(send));
+}
+
+// Requests that left one by one would make many small batches, each with its own syncs.
+void api_port::end_round() {
+  for (const auto& send : std::exchange(unsent_, {})) send();
 }
 
 http::reply api_port::refusal(int status, const std::string& why) const {

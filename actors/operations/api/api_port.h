@@ -32,7 +32,8 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   std::optional<http::reply> check(const http::request& head) override;
   std::optional<http::reply> check_caller(const http::request& head) const;
   pending handle(http::request whole, http::responder respond) override;
-  void route(const http::request& r, http::responder respond) const;
+  void route(const http::request& r, http::responder respond);
+  void end_round() override;
   http::reply refusal(int status, const std::string& why) const override;
 
   // These three do not change once it serves.
@@ -42,7 +43,8 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   std::atomic<bool> serves_ = false;
 
   std::string own_name_;
-  std::shared_ptr<token_file> tokens_;  // may be null
+  std::shared_ptr<token_file> tokens_;         // may be null
+  std::vector<std::function<void()>> unsent_;  // at most one for each connection
   std::unique_ptr<http::listener> listener_;
 };
 

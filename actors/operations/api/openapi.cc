@@ -47,6 +47,12 @@ json describe_operation(const api_operation& o) {
   if (!o.key_name.empty())
     made["parameters"][0] = {
         {"name", o.key_name}, {"in", "path"}, {"required", true}, {"schema", {{"type", "string"}}}};
+  if (!o.is_read)
+    made["parameters"].push_back(
+        {{"name", "Idempotency-Key"},
+         {"in", "header"},
+         {"description", "A write that is repeated with this key takes effect once"},
+         {"schema", {{"type", "string"}, {"minLength", 1}, {"maxLength", 255}}}});
   return made;
 }
 

@@ -57,10 +57,19 @@ class asio_listener final : public listener {
   // A connection whose step has thrown ends at its deadline.
   void run() {
     while (!loop_.stopped()) try {
-        loop_.run();
+        run_round();
       } catch (const std::exception& e) {
         TROUPE_EVENT(warn) << "an HTTP connection has failed: " << e.what();
       }
+  }
+
+  void run_round() {
+    constexpr std::chrono::milliseconds longest(100);
+    all_.to.end_round();
+    loop_.run_one();
+    const auto end = std::chrono::steady_clock::now() + longest;
+    while (loop_.poll_one() != 0 && std::chrono::steady_clock::now() < end) {
+    }
   }
 
   void await_connection() {

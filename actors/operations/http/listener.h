@@ -38,6 +38,8 @@ class handler {
   virtual pending handle(request whole, responder respond) = 0;
   // For a request that the listener refuses itself.
   virtual reply refusal(int status, const std::string& why) const = 0;
+  // The listener has taken all requests that were ready, or has been busy for 100 ms.
+  virtual void end_round() {}
 };
 
 struct listener_options {

@@ -89,10 +89,18 @@ class actor_format final : public command_format {
     if (own->is<own_request::drop_failure>()) return "drop-failure";
     if (own->is<own_request::failures>()) return "failures";
     if (own->is<own_request::entity>()) return "entity";
+    if (own->is<own_request::tasks>()) return "tasks";
+    if (own->is<own_request::retry_tasks>()) return "retry-tasks";
+    if (own->is<own_request::fail_task>()) return "fail-task";
+    if (own->is<own_request::summary, own_request::export_page>()) return "entities";
+    if (own->is<own_request::check_import, own_request::import_lines>()) return "entities import";
+    if (const auto* freeze = own->as<own_request::freeze>())
+      return freeze->is_on != 0 ? "entities freeze" : "entities thaw";
     // Another cluster's actor is a client of the one that it calls. Only shards call a shard.
     const bool is_of_courier =
         own->is<own_request::responses, own_request::acknowledge, own_request::name_life,
-                own_request::outputs, own_request::pending_calls>() ||
+                own_request::outputs, own_request::pending_calls, own_request::due_tasks,
+                own_request::task_results>() ||
         (program_.is_shard && own->is<own_request::calls>());
     return is_of_courier ? "a delivery" : "";
   }

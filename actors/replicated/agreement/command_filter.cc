@@ -57,7 +57,7 @@ std::optional<frames> command_filter::replace_all(frames_view commands) {
     const auto own = entry ? own_entry_in(*entry) : std::nullopt;
     replacement made = std::nullopt;
     if (own)
-      made = replace_own(*own);
+      made = replace_own(*own, is_described);
     else if (entry)
       made = is_described ? replace_described(*entry) : replace_undescribed(*entry);
     if (has_decided_) break;
@@ -71,7 +71,7 @@ std::optional<frames> command_filter::replace_all(frames_view commands) {
 
 // -- entries for the library ----------------------------------------------------------------------
 
-command_filter::replacement command_filter::replace_own(const own_entry& entry) {
+command_filter::replacement command_filter::replace_own(const own_entry& entry, bool is_described) {
   if (entry.approved_for != cluster_version::none ||
       entry.is<own_request::decision, own_request::outcomes>())
     return absl::InvalidArgumentError("only a leader approves");
@@ -80,7 +80,22 @@ command_filter::replacement command_filter::replace_own(const own_entry& entry) 
     return replace_report(*report, entry.payload);
   if (entry.needed_version() == cluster_version::none) return std::nullopt;
   TROUPE_TRY(check_members_support(entry));
+  if (entry.is<own_request::idempotent>()) return replace_idempotent(entry, is_described);
   return bytes_of({entry.request, entry.payload, entry.needed_version()});
+}
+
+command_filter::replacement command_filter::replace_idempotent(const own_entry& entry,
+                                                               bool is_described) {
+  auto request = codec::decode<idempotent_request>(entry.payload).value_or(idempotent_request());
+  const auto message = parse_entry(request.entry);
+  if (!message || is_own(message->id))
+    return absl::InvalidArgumentError("the bytes are no message");
+  TROUPE_TRY_LET(auto converted,
+                 is_described ? replace_described(*message) : replace_undescribed(*message));
+  if (converted) request.entry = *std::move(converted);
+  const uint64_t window_ms = std::max<int64_t>(own_.idempotency_window.count(), 0);
+  return bytes_of(
+      {own_request::idempotent{window_ms}, codec::encode(request), entry.needed_version()});
 }
 
 // The released commands wait neither for members that are down nor for an order to upgrade: they

@@ -31,7 +31,8 @@ class command_filter {
   using replacement = absl::StatusOr<std::optional<std::string>>;
 
   std::optional<frames> replace_all(frames_view commands);
-  replacement replace_own(const own_entry& entry);
+  replacement replace_own(const own_entry& entry, bool is_described);
+  replacement replace_idempotent(const own_entry& entry, bool is_described);
   replacement replace_envelope(const own_entry& entry);
   replacement replace_report(own_request::report request, std::string_view payload) const;
   absl::Status check_members_support(const own_entry& entry) const;

@@ -1,5 +1,6 @@
 #include "actors/replicated/api/encoded_front.h"
 
+#include "actors/replicated/sessions/idempotent_message.h"
 #include "actors/replicated/typed_front.h"
 #include "actors/runtime/compat/proxy.h"
 
@@ -12,7 +13,8 @@ request_kind encoded_kind(type_hash type, bool is_read) {
     return std::optional<uint64_t>(0);
   };
   const auto respond = [](const request_result& r) {
-    return caf::make_message(static_cast<uint8_t>(r.code),
+    const bool is_untaken = r.code == raft_errc::outcome_unknown && r.has_no_effect;
+    return caf::make_message(static_cast<uint8_t>(is_untaken ? raft_errc::not_leader : r.code),
                              std::string(r.results.empty() ? "" : *r.results.begin()));
   };
   return {.is_read = is_read, .encode = encode, .respond = respond, .type = type};
@@ -44,15 +46,20 @@ encoded_front::encoded_front(const actor_description& program, front::options o)
   o = with_program(program, std::move(o));
   o.has_notices = false;  // no sender is left to get one
   o.kinds.clear();
+  o.is_of_kind = [](const compat::content& m, const request_kind& kind) {
+    return m.match_elements<std::string>() && type_of_entry(m.get_as<std::string>(0)) == kind.type;
+  };
   for (const auto& m : program.public_messages)
     o.kinds.push_back(encoded_kind(m.id, program.types.is_read.at(m.id)));
   front_ = caf::actor_cast<caf::strong_actor_ptr>(front::start(system, std::move(o)));
 }
 
-void encoded_front::ask(std::string entry, callback then) const {
+void encoded_front::ask(std::string entry, const std::string& key, callback then) const {
+  auto m = caf::make_message(std::move(entry));
+  if (!key.empty()) m = idempotent_message(std::move(m), key);
   compat::enqueue(
       front_, compat::make_proxy<result_receiver>(front_->get()->home_system(), std::move(then)),
-      caf::make_message_id(1), caf::make_message(std::move(entry)), nullptr);
+      caf::make_message_id(1), std::move(m), nullptr);
 }
 
 }  // namespace troupe

@@ -19,7 +19,8 @@ class encoded_front {
   encoded_front(const actor_description& program, front::options o);
 
   // `then` is called once, in any thread. Requests have no order among each other.
-  void ask(std::string entry, callback then) const;
+  // `key` is an idempotency key, or empty.
+  void ask(std::string entry, const std::string& key, callback then) const;
 
  private:
   caf::strong_actor_ptr front_;

@@ -10,7 +10,7 @@ namespace {
 
 codec::schema schema_of_message(const actor_description& program, type_hash id) {
   auto whole = codec::schema::parse(program.types.messages.at(id).schema).value();
-  return program.is_shard ? whole.of_type(whole.root().parts.back().type) : whole;
+  return program.is_shard ? whole.of_last_field() : whole;
 }
 
 // Clients and proxies repeat a request after 503, so that is only for one without an effect.
@@ -71,7 +71,7 @@ bool json_message::is_readable(std::string_view body) const try {
 
 http::reply json_message::reply_for(raft_errc code, const std::string& result) const {
   const auto if_handled = is_read_ ? api_effect::none : api_effect::possible;
-  if (is_read_ && code == raft_errc::outcome_unknown)
+  if (code == raft_errc::not_leader || (is_read_ && code == raft_errc::outcome_unknown))
     return api_error(503, "no leader answered in time");
   const bool has_result = code == raft_errc::none;
   if (has_result && result.starts_with(value_follows)) {
@@ -84,12 +84,10 @@ http::reply json_message::reply_for(raft_errc code, const std::string& result) c
   auto text = compat::to_plain(error).text;
   if (text.empty()) text = to_text(error);
   code = code_of(error, raft_errc::invalid);
-  // Such a result is of another version of the program, and cannot be converted.
+  // Such a result is of another version of the program, or was too large to keep.
   if (has_result && code == raft_errc::outcome_unknown) return api_error(500, text, if_handled);
-  // Unlike an entity, a replicated actor keeps what its handler has changed before an error. Its
-  // machine declines with these two codes, which mean that nothing has happened.
-  const bool keeps_changes =
-      has_result && !program_.is_shard && code != raft_errc::busy && code != raft_errc::not_ready;
+  // Unlike an entity, a replicated actor keeps what its handler has changed before an error.
+  const bool keeps_changes = has_result && !program_.is_shard && !is_declined(result);
   const auto effect =
       keeps_changes || code == raft_errc::outcome_unknown ? if_handled : api_effect::none;
   return api_error(http_status_of(code, effect), text, effect);

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "actors/hosts/host_vitals.h"
+#include "actors/hosts/kind_monitor.h"
 #include "actors/protocol/edge/weak_handle.h"
 #include "actors/replicated/api/json_message.h"
 #include "storage/try.h"
@@ -17,16 +18,20 @@ http::reply refusal_of_request(const absl::Status& why) {
   return api_error(absl::IsResourceExhausted(why) ? 413 : 400, text);
 }
 
-void call_with_json(const std::shared_ptr<const json_message>& message,
-                    const std::shared_ptr<const api_routing>& routing, const std::string& key,
-                    const std::string& body, http::responder respond) {
-  const auto target = routing->find(key);
-  auto entry = target.ok() ? message->entry_for(target->prefix, body) : target.status();
-  if (!entry.ok()) return respond(refusal_of_request(entry.status()));
-  target->front.ask(*std::move(entry),
-                    [message, to = std::move(respond)](raft_errc code, const std::string& result) {
-                      to(message->reply_for(code, result));
-                    });
+std::function<void()> call_with_json(const std::shared_ptr<const json_message>& message,
+                                     const std::shared_ptr<const api_routing>& routing,
+                                     const api_request& request, http::responder respond) {
+  const auto target = routing->find(request.key);
+  auto entry = target.ok() ? message->entry_for(target->prefix, request.body) : target.status();
+  if (!entry.ok()) {
+    respond(refusal_of_request(entry.status()));
+    return nullptr;
+  }
+  auto reply = [message, to = std::move(respond)](raft_errc code, const std::string& result) {
+    to(message->reply_for(code, result));
+  };
+  return [front = target->front, bytes = *std::move(entry), key = request.idempotency_key,
+          then = std::move(reply)]() mutable { front.ask(std::move(bytes), key, std::move(then)); };
 }
 
 // Only a group in the host's catalog gets a front, so callers cannot make it start any number.
@@ -82,12 +87,16 @@ absl::Status add_public_messages_of_groups(const actor_description& program, con
 front::options front_options_for(const group_host& host, const std::string& group,
                                  duration timeout) {
   const auto find_servers = host.servers_of(group);
+  request_queue::observer count;
+  if (const auto entities = host_vitals::entities_of(host))
+    count = std::bind_front(&kind_monitor::count_request, entities);
   return {.servers = find_servers(),
           .timeout = timeout,
           .attempt_timeout = front::attempt_timeout(host.config().timing),
           .partner = caf::actor_cast<caf::actor>(host.server()),
           .find_servers = find_servers,
-          .is_of_host = true};
+          .is_of_host = true,
+          .on_response = count};
 }
 
 }  // namespace troupe

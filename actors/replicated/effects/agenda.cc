@@ -90,10 +90,7 @@ log_time agenda::timer_due() const {
 }
 
 log_time agenda::due() const {
-  log_time first;
-  for (const auto at : {timer_due(), clients_.due(), log_time(pause_.until)})
-    if (at && (!first || at < first)) first = at;
-  return first;
+  return earlier_of(earlier_of(timer_due(), clients_.due()), end_of_pause());
 }
 
 std::optional<std::string> agenda::take_due() {

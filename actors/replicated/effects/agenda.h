@@ -21,6 +21,9 @@
 
 namespace troupe {
 
+// For times at which something is due, where 0 means never.
+inline log_time earlier_of(log_time a, log_time b) { return !a || (b && b < a) ? b : a; }
+
 // The next few outputs, which are all of one life.
 struct output_batch {
   std::optional<identity_request> unnamed;  // if there is one, `life` is not valid
@@ -39,6 +42,7 @@ class agenda {
 
   // Each add_ function returns the id after last_id().
   uint64_t last_id() const { return last_id_; }
+  void skip_ids(uint64_t up_to) { last_id_ = std::max(last_id_, up_to); }
   uint64_t add_output(std::string entry);
   uint64_t add_timer(log_time due, std::string entry);
   uint64_t add_call(const std::string& target, std::string entry);

@@ -10,19 +10,24 @@
 
 namespace troupe {
 
-void attach_couriers(caf::actor_system& system, raft node, const actor_description& program,
-                     const caf::actor& receiver) {
-  if (program.decode_output == nullptr && program.calls.empty()) return;
+void attach_courier(raft node, std::function<caf::actor(const raft&)> start) {
   node.on_cluster_leader_change(
-      [&system, node, &program, receiver, running = std::vector<caf::actor>()](
-          leader_id, leader_id now) mutable {
-        for (const auto& old : std::exchange(running, {}))
-          caf::anon_send_exit(old, caf::exit_reason::kill);
-        if (now.node != node.id()) return;
-        if (program.decode_output != nullptr)
-          running.push_back(system.spawn<output_courier>(node, &program, receiver));
-        if (!program.calls.empty()) running.push_back(system.spawn<call_courier>(node, &program));
+      [node, start = std::move(start), running = caf::actor()](leader_id, leader_id now) mutable {
+        if (running) caf::anon_send_exit(running, caf::exit_reason::kill);
+        running = now.node == node.id() ? start(node) : nullptr;
       });
+}
+
+void attach_couriers(caf::actor_system& system, const raft& node, const actor_description& program,
+                     const caf::actor& receiver) {
+  if (program.decode_output != nullptr)
+    attach_courier(node, [&system, &program, receiver](const raft& leader) {
+      return system.spawn<output_courier>(leader, &program, receiver);
+    });
+  if (!program.calls.empty())
+    attach_courier(node, [&system, &program](const raft& leader) {
+      return system.spawn<call_courier>(leader, &program);
+    });
 }
 
 }  // namespace troupe

@@ -62,6 +62,8 @@ class delivery_loop {
   log_index polled() const { return polled_; }
   // The state is now that of another log, whose indexes may be lower.
   void restart_polls() { polled_ = {}; }
+  // A poll that does not wait is due.
+  void poll_again() { owes_poll_ = true; }
 
   // -- deliveries --
 

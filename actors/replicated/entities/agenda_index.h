@@ -33,6 +33,10 @@ struct agenda_index {
   std::map<std::string, uint64_t> extra_calls;
 
   void on_response(uint64_t id);
+  // The key of an event in `failing`. That is its id, unless another entity's event has that key:
+  // imported ones may have equal ids.
+  uint64_t failure_id(const entity_id& owner, uint64_t id) const;
+  bool is_failing_timer(const entity_id& owner, uint64_t failure_id) const;
   std::string problem() const;
   friend caf::error inspect(codec::reader& f, agenda_index& i);
   friend caf::error inspect(codec::writer& f, agenda_index& i);
@@ -40,7 +44,7 @@ struct agenda_index {
 };
 
 // A million timers may fail at once, so the process logs one
-// failure a second.
+// failure a second. The key may be empty.
 void log_failure(const std::string& key, const std::string& what, const std::string& error);
 
 }  // namespace troupe::entity_detail

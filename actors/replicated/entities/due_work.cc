@@ -21,20 +21,24 @@ void migrate_some(outcome_maker& maker, type_hash type, const entity_table& tabl
 }  // namespace
 
 log_time due_work::due(const shard_store& store) const {
+  const auto now = store.asked().now();
   auto first = store.asked().end_of_pause();
-  const auto consider = [&first](log_time at) { first = first ? std::min(first, at) : at; };
+  const auto consider = [&first](log_time at) { first = earlier_of(first, at); };
+  for (const auto& [type, table] : store.content().tables)
+    if (table.migrates_from()) consider(now.next());
+  if (store.content().is_frozen) return first;
   const auto& timers = store.asked().timers().by_time();
   if (has_pass(store)) consider(next_pass_);
   if (const auto next = has_pass(store) ? timers.upper_bound(reached_) : timers.begin();
-      next != timers.end())
+      next != timers.end() && next->first != task_due)
     consider(log_time(next->first));
-  for (const auto& [type, table] : store.content().tables)
-    if (table.migrates_from()) consider(store.asked().now().next());
+  // An entry with that time answers the poll of the task_courier.
+  consider(store.content().tasks.next_due_after(now));
   return first;
 }
 
 void due_work::run(outcome_maker& maker) {
-  fire_timers(maker);
+  if (!maker.draft().store().content().is_frozen) fire_timers(maker);
   for (const auto& [type, table] : maker.draft().store().content().tables)
     if (table.migrates_from()) return migrate_some(maker, type, table, *table.migrates_from());
 }

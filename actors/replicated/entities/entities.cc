@@ -4,10 +4,14 @@
 #include <atomic>
 
 #include "absl/strings/str_cat.h"
+#include "actors/hosts/host_vitals.h"
+#include "actors/hosts/kind_monitor.h"
 #include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/entities/key_router.h"
 #include "actors/replicated/entities/shard_machine.h"
+#include "actors/replicated/entities/task_courier.h"
 #include "actors/runtime/compat/errors.h"
+#include "actors/tasks.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
@@ -15,15 +19,41 @@ namespace {
 
 using untyped::connect_mode;
 
+// What the shards of one host share.
+struct hosted_entities final : kind_monitor, shard_accounting {
+  explicit hosted_entities(const shard_program& of) : shard_accounting(of), program(of) {}
+
+  void count_request(uint32_t type, duration latency, bool is_error) override {
+    metrics.count_request(type, latency, is_error);
+  }
+  void add_metrics(exposition& to) const override { metrics.add_to(to); }
+  std::string json() const override { return metrics.json(); }
+
+  const shard_program& program;
+  const std::shared_ptr<task_workers> workers = std::make_shared<task_workers>();
+};
+
+absl::Status check_options(const task_options& o) {
+  constexpr size_t max_running = 4096;
+  if (o.timeout <= duration() || o.timeout > std::chrono::hours(24))
+    return absl::InvalidArgumentError("timeout: must be above 0, and at most 24 hours");
+  if (o.first_backoff <= duration() || o.first_backoff > o.longest_backoff)
+    return absl::InvalidArgumentError(
+        "first_backoff: must be above 0, and at most longest_backoff");
+  if (o.max_running == 0 || o.max_running > max_running)
+    return absl::InvalidArgumentError(absl::StrCat("max_running: must be from 1 to ", max_running));
+  return absl::OkStatus();
+}
+
 template <class Connect>
-absl::StatusOr<caf::actor> connect_to_all(size_t shards, std::shared_ptr<void> kept,
-                                          Connect connect_to) {
+absl::StatusOr<caf::actor> connect_to_all(const actor_description& what, size_t shards,
+                                          std::shared_ptr<void> kept, Connect connect_to) {
   std::vector<caf::actor> fronts;
   while (fronts.size() < shards) {
     TROUPE_TRY_LET(auto front, connect_to(group_of_shard(fronts.size())));
     fronts.push_back(std::move(front));
   }
-  return route_by_key(std::move(fronts), std::move(kept));
+  return route_by_key(std::move(fronts), std::move(kept), what.feed);
 }
 
 absl::Status add_entities_to_api(const actor_description& shard, const group_host& host,
@@ -35,9 +65,7 @@ absl::Status add_entities_to_api(const actor_description& shard, const group_hos
   const auto find = [fronts](const std::string& key) -> absl::StatusOr<api_target> {
     if (const auto why = check_key(key))
       return absl::InvalidArgumentError(compat::to_plain(why).text);
-    // The first fields of request_to: the key, and no calling entity.
-    return api_target{fronts[shard_of(key, fronts.size())],
-                      codec::encode(std::pair(key, entity_id()))};
+    return api_target{fronts[shard_of(key, fronts.size())], prefix_of_request(key)};
   };
   return add_public_messages(shard, {.key_name = "key", .find = find}, to);
 }
@@ -48,17 +76,34 @@ group_kind kind_of(const actor_description& shard) {
   auto kind = untyped::kind_of(shard.types.state_name, shard, nullptr);
   kind.replicas = 3;
   kind.is_permanent = true;
-  const auto memory = std::make_shared<entity_memory>();
-  kind.make_machine = [&shard, memory](const std::string& group) {
-    return exactly_once(machine_of_shard(shard, group, memory));
+  const auto shared = std::make_shared<hosted_entities>(program_of(shard));
+  kind.monitor = shared;
+  kind.make_machine = [&shard, shared](const std::string& group) {
+    return exactly_once(machine_of_shard(shard, group, shared));
   };
-  kind.on_start = [start_couriers = kind.on_start, memory](const std::string& group,
+  kind.on_start = [start_couriers = kind.on_start, shared](const std::string& group,
                                                            const raft& node) {
-    memory->watch(group, node);
+    shared->memory.watch(group, node);
     start_couriers(group, node);
+    attach_task_courier(node, shared->program, shared->workers, {shared, &shared->metrics});
   };
   kind.add_to_api = std::bind_front(add_entities_to_api, std::cref(shard));
   return kind;
+}
+
+absl::Status add_worker(const group_host& host, task_worker worker) {
+  TROUPE_TRY(check_options(worker.options));
+  if (!worker.actor) return absl::InvalidArgumentError("the worker is no actor");
+  const auto shared = std::dynamic_pointer_cast<hosted_entities>(host_vitals::entities_of(host));
+  const auto is_task = [&](const auto& m) { return m.second.task == worker.type; };
+  if (!shared || std::ranges::none_of(shared->program.messages(), is_task))
+    return absl::InvalidArgumentError("no entity of this host lists the type in `tasks`");
+  shared->workers->add(std::move(worker));
+  // Otherwise the actor system would wait for the worker for ever.
+  caf::actor_cast<caf::actor>(host.server())->attach_functor([workers = shared->workers] {
+    workers->clear();
+  });
+  return absl::OkStatus();
 }
 
 // Each number of shards has the first one, and its kind names the number. So a host with another
@@ -100,9 +145,10 @@ absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_op
 
 absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
                                           const group_host& host) {
-  return connect_to_all(shards, std::make_shared<group_host>(host), [&](const std::string& group) {
-    return untyped::connect(host, what, group, host.request_timeout(), connect_mode::at_once);
-  });
+  return connect_to_all(
+      what, shards, std::make_shared<group_host>(host), [&](const std::string& group) {
+        return untyped::connect(host, what, group, host.request_timeout(), connect_mode::at_once);
+      });
 }
 
 absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
@@ -111,7 +157,7 @@ absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t 
                                           client_options options) {
   if (!options.group.empty())
     return absl::InvalidArgumentError("group: must be empty, since each key has its own shard");
-  return connect_to_all(shards, nullptr, [&](std::string group) {
+  return connect_to_all(what, shards, nullptr, [&](std::string group) {
     options.group = std::move(group);
     return untyped::connect(system, what, addresses, options, connect_mode::at_once);
   });

@@ -143,6 +143,38 @@ class entities_test : public testing::Test {
   entity_handle<counter> counters_;
 };
 
+TEST_F(entities_test, tasks_wait_for_their_worker_and_only_so_many_run_beside_one_that_hangs) {
+  using samples::clerk, samples::mail;
+  const auto& only = start(1, entity_kind<clerk>());
+  ASSERT_EQ(create_entity_shards<clerk>(only), absl::OkStatus());
+  const auto clerks = connect_entities<clerk>(only).value();
+  counters_ = caf::actor_cast<entity_handle<counter>>(clerks);  // for ask()
+  ASSERT_EQ(ask("a", plan{.to = {"hangs", "1", "2", "3"}}), "0");
+  const caf::scoped_actor worker(system_);
+  EXPECT_FALSE(serve_tasks<mail>(only, worker, {.max_running = 0}).ok());
+  EXPECT_FALSE(serve_tasks<add>(only, worker).ok());
+  ASSERT_EQ(serve_tasks<mail>(only, worker, {.timeout = timeout, .max_running = 2}),
+            absl::OkStatus());
+  caf::response_promise hanging;
+  worker->receive([&](const std::string& /*id*/, const mail& /*t*/) {
+    return hanging = worker->make_response_promise();
+  });
+  for (int i = 0; i < 3; ++i)
+    worker->receive([&](const std::string& /*id*/, const mail& /*t*/) {
+      EXPECT_EQ(ask("a", get{}), std::to_string(i)) << "it begins after the one before has ended";
+      return int64_t{1};
+    });
+  hanging.deliver(int64_t{10});
+  changes<clerk> page;
+  while (!HasFailure() && (page.all.empty() || page.all.back().state->total != 13))
+    worker->request(clerks, caf::infinite, read_changes{page.cursor, timeout})
+        .receive([&](const changes<clerk>& next) { page = next; },
+                 [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+  worker->request(clerks, caf::infinite, read_changes{page.cursor.substr(1)})
+      .receive([](const changes<clerk>&) { ADD_FAILURE() << "the cursor is damaged"; },
+               [](const caf::error& e) { EXPECT_TRUE(e == raft_errc::invalid); });
+}
+
 TEST_F(entities_test, a_host_with_another_number_of_shards_is_refused) {
   using samples::other_count;
   start_cluster(1);

@@ -25,6 +25,12 @@ void check_entity_handler() {
   if constexpr (!codec::is_a<M, response>)
     check_handler<E, M, decltype(typename E::messages() + timers_of<E>()), entity_effects<E>,
                   const entity_context>();
+  else if constexpr (decltype(tasks_of<E>())::template has<typename M::response_to>)
+    static_assert(
+        std::same_as<M,
+                     response<typename M::response_to,
+                              typename entity_detail::task_result<typename M::response_to>::type>>,
+        "the response to a task must have the type that the task declares as `result`");
   else if constexpr ((Es::messages::template has<typename M::response_to> || ...) &&
                      !(responds_with<Es, M> || ...))
     report<wrong_response, E, M>();

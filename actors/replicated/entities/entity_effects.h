@@ -61,6 +61,7 @@ class entity_effects {
 
   const std::string& key() const { return write_.self().key; }
   // The key of the entity that has sent this call or response; empty for a client and a timer.
+  // In the response to a task, it is the id that the worker has got.
   const std::string& sender() const { return write_.sender(); }
   // The version of this type of entity, which rises when all members support the next one.
   uint64_t version() const { return write_.version(); }
@@ -103,7 +104,20 @@ class entity_effects {
     return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid);
   }
 
-  // When the handler returns, the entity's state and all its timers are gone. Its calls go on.
+  // After the commit, the worker of this type (tasks.h) gets the task, at least once. If this
+  // entity has a handler for `response<T, T::result>`, it then gets exactly one, with the id that
+  // is returned here.
+  template <class T>
+  uint64_t run(T task) {
+    static_assert(decltype(tasks_of<E>())::template has<T>, "list this type in `tasks`");
+    using wrapper = entity_detail::task_of<E, T>;
+    auto entry = entry_of(wrapper{write_.next_task_id(), write_.self(), std::move(task)});
+    const bool is_valid = is_readable<wrapper>(entry);
+    return write_.add_task(std::move(entry), is_valid);
+  }
+
+  // When the handler returns, the entity's state and all its timers are gone. Its calls and tasks
+  // go on.
   void erase() { write_.erase(); }
 
  private:

@@ -1,7 +1,8 @@
 #include "actors/replicated/entities/entity_report.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/entities/entity_write.h"
 #include "actors/replicated/entities/shard_draft.h"
 #include "actors/replicated/json/json.h"
 #include "storage/try.h"
@@ -11,74 +12,84 @@ namespace {
 
 using codec::json_of_text;
 
-// One key may have millions of timers or calls, so only the first ones are shown.
+// One key may have millions of effects, so only the first ones get their JSON.
 class effect_list {
  public:
-  // `make_fields` returns the members of an object.
-  void add(const auto& make_fields) {
-    constexpr size_t max_listed = 100, max_bytes = 1 << 20;
-    if (++count_ <= max_listed && text_.size() < max_bytes)
-      absl::StrAppend(&text_, text_.empty() ? "{" : ",{", make_fields(), "}");
+  effect_list(const shard_store& store, size_t max_listed, size_t max_bytes)
+      : store_(store), max_listed_(max_listed), max_bytes_(max_bytes) {}
+
+  effect_list timers_of(const entity_id& owner) const {
+    auto list = *this;
+    const auto& c = store_.content();
+    for (auto t = c.index.pending.lower_bound({owner, 0});
+         t != c.index.pending.end() && t->first.first == owner; ++t) {
+      if (!list.count_one()) continue;
+      const auto id = t->first.second, due = store_.asked().timers().all().at(t->second).first;
+      const auto error = c.errors.find(c.index.failure_id(owner, id));
+      list.add(id,
+               absl::StrCat(R"("due_ms":)",
+                            due == entity_write::parked_due ? "null" : std::to_string(due)),
+               store_.pending(t->second), error != c.errors.end() ? error->second : "");
+    }
+    return list;
   }
-  std::string json() const {
+
+  effect_list tasks_of(const entity_id& owner) const {
+    auto list = *this;
+    const auto& tasks = store_.content().tasks;
+    for (auto t = tasks.by_owner().lower_bound({owner, 0});
+         t != tasks.by_owner().end() && t->first == owner; ++t) {
+      if (!list.count_one()) continue;
+      const auto& task = tasks.all().at(t->second);
+      const auto m = store_.pending(t->second);
+      list.add(task.id,
+               absl::StrCat(R"("task_id":)", json_of_text(m.from.key), R"(,"failed_attempts":)",
+                            task.progress.failed_attempts, R"(,"due_ms":)", task.progress.due),
+               m, task.progress.error);
+    }
+    return list;
+  }
+
+  effect_list calls_of(const entity_id& owner) const {
+    auto list = *this;
+    for (const auto& [target, waiting] : store_.asked().calls().all())
+      for (const auto& [id, entry] : waiting)
+        if (const auto m = store_.program().address(entry);
+            m && m->from == owner && list.count_one())
+          list.add(id, R"("to":)" + json_of_text(m->to.key), *m, "");
+    return list;
+  }
+
+  std::string with_count() const {
     return absl::StrCat(R"({"count":)", count_, R"(,"first":[)", text_, "]}");
+  }
+  // A further member of an object; nothing for an empty list.
+  absl::StatusOr<std::string> as_member(const char* name) const {
+    TROUPE_TRY(status_);
+    return text_.empty() ? "" : absl::StrCat(",\"", name, "\":[", text_, "]");
   }
 
  private:
-  size_t count_ = 0;
+  bool count_one() { return ++count_ <= max_listed_ && text_.size() < max_bytes_; }
+  void add(uint64_t id, const std::string& members, const addressed_message& m,
+           const std::string& error) {
+    const auto value = codec::to_json(m.type->wrapped, m.wrapped());
+    status_.Update(value.status());
+    absl::StrAppend(&text_, text_.empty() ? "" : ",", R"({"id":)", id, ",", members, R"(,"name":)",
+                    json_of_text(store_.program().name_of(m.entry.id)), R"(,"message":)",
+                    value.value_or("null"),
+                    error.empty() ? "" : R"(,"error":)" + json_of_text(error), "}");
+  }
+
+  const shard_store& store_;
+  size_t max_listed_, max_bytes_, count_ = 0;
   std::string text_;
+  absl::Status status_;
 };
 
-absl::StatusOr<type_hash> type_named(const shard_program& program, const std::string& name) {
-  std::vector<type_hash> found;
-  std::string all;
-  for (const auto id : program.type_ids()) {
-    const auto& own = program.at(id).name;
-    if (own == name) return id;
-    if (codec::without_namespace(own) == name) found.push_back(id);
-    absl::StrAppend(&all, all.empty() ? "" : ", ", own);
-  }
-  if (found.size() == 1) return found.front();
-  return absl::NotFoundError("name one of these types: " + all);
-}
-
-// The message is the last field of its wrapper, after `before`.
-std::string fields_of_message(const shard_program& program, const addressed_message& m,
-                              const auto& before) {
-  const auto& name = program.description().types.messages.at(m.entry.id).name;
-  const auto& wrapper = *m.type->schema;
-  const auto value = codec::to_json(wrapper.of_type(wrapper.root().parts.back().type),
-                                    m.entry.body.substr(codec::encode(before).size()));
-  return absl::StrCat(R"("name":)", json_of_text(name), R"(,"message":)", value.value_or("null"));
-}
-
-std::string report_timers(const shard_store& store, const entity_id& owner) {
-  const auto& c = store.content();
-  effect_list timers;
-  for (auto t = c.index.pending.lower_bound({owner, 0});
-       t != c.index.pending.end() && t->first.first == owner; ++t)
-    timers.add([&] {
-      const auto& [due, entry] = store.asked().timers().all().at(t->second);
-      const auto m = store.program().address(entry).value();
-      return absl::StrCat(
-          R"("id":)", m.id, R"(,"due_ms":)",
-          due == entity_write::parked_due ? "null" : std::to_string(due), ",",
-          fields_of_message(store.program(), m, std::pair(owner.key, m.id)),
-          c.errors.contains(m.id) ? R"(,"error":)" + json_of_text(c.errors.at(m.id)) : "");
-    });
-  return timers.json();
-}
-
-std::string report_calls(const shard_store& store, const entity_id& owner) {
-  effect_list calls;
-  for (const auto& [target, waiting] : store.asked().calls().all())
-    for (const auto& call : waiting)
-      if (const auto m = store.program().address(call.second); m && m->from == owner)
-        calls.add([&] {
-          return absl::StrCat(R"("id":)", call.first, R"(,"to":)", json_of_text(m->to.key), ",",
-                              fields_of_message(store.program(), *m, std::pair(m->to.key, owner)));
-        });
-  return calls.json();
+std::string begin_object(const shard_store& store, const entity_id& entity) {
+  return absl::StrCat(R"({"type":)", json_of_text(store.program().at(entity.type).name),
+                      R"(,"key":)", json_of_text(entity.key));
 }
 
 // The state is as the next handler would get it, so it is migrated.
@@ -87,17 +98,75 @@ absl::StatusOr<std::string> report_state(const shard_store& store, const entity_
   return state ? codec::to_json(*store.program().at(entity.type).parsed, *state) : "null";
 }
 
+// A list that is cut short makes the line too long.
+absl::StatusOr<std::string> exported_line(const shard_store& store, const entity_id& entity) {
+  const effect_list all(store, SIZE_MAX, max_entity_line_bytes);
+  TROUPE_TRY_LET(const auto state, report_state(store, entity));
+  TROUPE_TRY_LET(const auto timers, all.timers_of(entity).as_member("timers"));
+  TROUPE_TRY_LET(const auto tasks, all.tasks_of(entity).as_member("tasks"));
+  const auto version = std::min(store.version_of(entity.type),
+                                store.program().at(entity.type).versions.newest.value);
+  auto line =
+      absl::StrCat(begin_object(store, entity), R"(,"state":)", state, timers, tasks,
+                   R"(,"version":)", version, R"(,"last_id":)", store.asked().last_id(), "}");
+  if (line.size() <= max_entity_line_bytes) return line;
+  return absl::ResourceExhaustedError("with its timers and tasks it has more than 16 MiB");
+}
+
+// Empty at the end. A key that is not stored may still have tasks.
+std::string next_key(const shard_store& store, const entity_id& after, bool with_tasks) {
+  const auto stored = store.list(after.type, {.after = after.key, .limit = 1}).keys;
+  const auto& owners = store.content().tasks.by_owner();
+  const auto task = with_tasks ? owners.upper_bound({after, UINT64_MAX}) : owners.end();
+  if (task == owners.end() || task->first.type != after.type)
+    return stored.empty() ? "" : stored[0];
+  return stored.empty() ? task->first.key : std::min(stored[0], task->first.key);
+}
+
 }  // namespace
 
 absl::StatusOr<std::string> report_entity(const shard_store& store, const std::string& type,
                                           const std::string& key) {
-  TROUPE_TRY_LET(const auto id, type_named(store.program(), type));
+  TROUPE_TRY_LET(const auto id, store.program().type_named(type));
   const entity_id entity{id, key};
   TROUPE_TRY_LET(const auto state, report_state(store, entity));
-  return absl::StrCat(R"({"type":)", json_of_text(store.program().at(id).name), R"(,"key":)",
-                      json_of_text(key), R"(,"shard":)", json_of_text(store.group()),
-                      R"(,"state":)", state, R"(,"timers":)", report_timers(store, entity),
-                      R"(,"calls":)", report_calls(store, entity), "}");
+  const effect_list first(store, 100, 1 << 20);
+  return absl::StrCat(begin_object(store, entity), R"(,"shard":)", json_of_text(store.group()),
+                      R"(,"state":)", state, R"(,"timers":)", first.timers_of(entity).with_count(),
+                      R"(,"calls":)", first.calls_of(entity).with_count(), R"(,"tasks":)",
+                      first.tasks_of(entity).with_count(), "}");
+}
+
+absl::StatusOr<exported_page> export_entities(const shard_store& store, const export_query& query) {
+  constexpr size_t full_page = 64 << 10;
+  TROUPE_TRY_LET(const auto type, store.program().type_named(query.type));
+  exported_page page;
+  for (entity_id at{type, query.after}; page.lines.size() < full_page; page.last_key = at.key) {
+    at.key = next_key(store, at, !query.has_only_keys);
+    if (at.key.empty()) break;
+    const auto line =
+        query.has_only_keys ? begin_object(store, at) + "}" : exported_line(store, at);
+    if (!line.ok())
+      return absl::FailedPreconditionError(
+          absl::StrCat(query.type, " ", at.key, ": ", line.status().message()));
+    absl::StrAppend(&page.lines, *line, "\n");
+  }
+  return page;
+}
+
+shard_summary summarize(const shard_store& store) {
+  const auto& c = store.content();
+  shard_summary made{.changes = store.asked().last_id(),
+                     .responses = store.asked().timers().all().size() - c.index.pending.size() -
+                                  c.tasks.all().size(),
+                     .is_frozen = c.is_frozen};
+  for (const auto& [target, waiting] : store.asked().calls().all()) made.calls += waiting.size();
+  for (const auto id : store.program().type_ids()) {
+    const auto* table = store.table_of(id);
+    made.counts[store.program().at(id).name] = table != nullptr ? table->states().size() : 0;
+    if (table != nullptr) made.changes += table->changes().last();
+  }
+  return made;
 }
 
 }  // namespace troupe::entity_detail

@@ -1,9 +1,11 @@
-// What `ctl entity` shows. The shard makes the JSON, since ctl lacks the program's Protobuf types.
+// What `ctl entity` and `ctl entities` show. The shard makes the JSON, since ctl lacks the
+// program's Protobuf types.
 #pragma once
 
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "actors/replicated/entities/shard_requests.h"
 #include "actors/replicated/entities/shard_store.h"
 
 namespace troupe::entity_detail {
@@ -11,5 +13,7 @@ namespace troupe::entity_detail {
 // `type` is a log name, with or without its namespace.
 absl::StatusOr<std::string> report_entity(const shard_store& store, const std::string& type,
                                           const std::string& key);
+absl::StatusOr<exported_page> export_entities(const shard_store& store, const export_query& query);
+shard_summary summarize(const shard_store& store);
 
 }  // namespace troupe::entity_detail

@@ -10,7 +10,8 @@ namespace troupe::entity_detail {
 
 entity_table::stored entity_table::unpack(std::string_view value) {
   const auto layout = codec::take_number(value).value_or(UINT64_MAX);
-  return {layout, value};
+  const auto change = codec::take_number(value).value_or(0);
+  return {layout, value, change};
 }
 
 std::optional<entity_table::stored> entity_table::find(const std::string& key) const {
@@ -19,20 +20,37 @@ std::optional<entity_table::stored> entity_table::find(const std::string& key) c
 }
 
 void entity_table::put(const std::string& key, std::string_view state) {
-  auto value = codec::encode(newest_layout()).append(state);
+  std::string value;
+  codec::append_number(value, newest_layout());
+  codec::append_number(value, newest_layout() != computed_layout ? changes_.take_number() : 0);
+  value += state;
   count(key, value, 1);
   states_[key].swap(value);
   // `value` is the old one now, which is empty for a new key.
   if (!value.empty()) count(key, value, -1);
 }
 
-void entity_table::erase(const std::string& key) {
-  if (const auto found = states_.find(key); found != states_.end()) count(key, found->second, -1);
+void entity_table::erase(const std::string& key, log_time now) {
+  const auto found = states_.find(key);
+  if (found == states_.end()) return;
+  count(key, found->second, -1);
   states_.erase(key);
+  if (newest_layout() != computed_layout) changes_.add_erased(key, now);
+}
+
+void entity_table::begin_feed(uint64_t retention_ms) {
+  if (retention_ms == 0 || changes_.has_begun()) return;
+  changes_.begin(retention_ms);
+  for (const auto& [key, value] : states_) changes_.add_stored(unpack(value).change, key);
 }
 
 void entity_table::count(const std::string& key, const std::string& value, int sign) {
-  layouts_[unpack(value).layout].states += sign;
+  const auto state = unpack(value);
+  if (sign > 0)
+    changes_.add_stored(state.change, key);
+  else
+    changes_.remove_stored(state.change, key);
+  layouts_[state.layout].states += sign;
   bytes_ += sign * (key.size() + value.size() + overhead);
 }
 

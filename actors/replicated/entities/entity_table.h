@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/cow_map.h"
+#include "actors/replicated/entities/change_index.h"
 #include "actors/replicated/entities/shard_program.h"
 
 namespace troupe::entity_detail {
@@ -24,8 +25,9 @@ class entity_table {
   struct stored {
     uint64_t layout = computed_layout;
     std::string_view bytes;
+    uint64_t change = 0;  // as in change_index
   };
-  // Each value is the number of a layout, and then the state.
+  // Each value is the number of a layout, that of its last change, and then the state.
   using state_map = cow_map<std::string, std::string>;
   static stored unpack(std::string_view value);
 
@@ -37,8 +39,13 @@ class entity_table {
   std::optional<stored> find(const std::string& key) const;
   // The state must be in the newest layout.
   void put(const std::string& key, std::string_view state);
-  void erase(const std::string& key);
-  size_t bytes() const { return bytes_; }
+  void erase(const std::string& key, log_time now);
+  size_t bytes() const { return bytes_ + changes_.bytes(); }
+
+  // Does nothing if it has begun, or if `retention_ms` is 0.
+  void begin_feed(uint64_t retention_ms);
+  change_index& changes() { return changes_; }
+  const change_index& changes() const { return changes_; }
 
   // From now on states are logged with this schema and version. The schema is empty until one is
   // agreed.
@@ -54,6 +61,7 @@ class entity_table {
   bool is_outdated(uint64_t layout) const {
     return layout == computed_layout || layouts_[layout].version < version();
   }
+  bool has_computed_states() const { return layouts_[computed_layout].states != 0; }
   // Where the leader's pass over the outdated states goes on, if one is under way. It is no part of
   // the replicated state.
   const std::optional<std::string>& migrates_from() const { return migrates_from_; }
@@ -65,7 +73,7 @@ class entity_table {
 
   // Call it after `inspect` has loaded the table. Returns whether the table is well formed.
   bool recount();
-  friend auto inspect(auto& f, entity_table& t) { return f(t.layouts_, t.states_); }
+  friend auto inspect(auto& f, entity_table& t) { return f(t.layouts_, t.states_, t.changes_); }
 
  private:
   struct layout {
@@ -82,6 +90,7 @@ class entity_table {
 
   std::vector<layout> layouts_;
   state_map states_;
+  change_index changes_;
   size_t bytes_ = 0;
   std::optional<std::string> migrates_from_;
 };

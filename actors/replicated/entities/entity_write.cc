@@ -4,8 +4,10 @@
 #include <new>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "actors/protocol/messages/errors.h"
 #include "actors/protocol/recorder/machine_activity.h"
+#include "actors/replicated/entities/entity_metrics.h"
 #include "actors/replicated/entities/shard_draft.h"
 #include "actors/replicated/handler.h"
 
@@ -25,18 +27,6 @@ caf::error check_since_version(const shard_draft& shard, const addressed_message
   if (!m.entry.since) return {};
   const auto version = shard.store().version_of(m.to.type);
   return m.entry.since.value <= version ? caf::error() : too_early_error(m.entry.since, version);
-}
-
-// No later handler could run on a state that cannot be loaded, not even to erase it.
-caf::error check_state(const entity_type& type, std::string_view state) {
-  if (!type.is_loadable(state))
-    return make_error(raft_errc::invalid, "the state of the entity could not be loaded again");
-  if (state.size() <= entity_limits::state_bytes) return {};
-  const auto size = size_of_value(state, type.parsed);
-  if (size <= entity_limits::state_bytes) return {};
-  return make_error(raft_errc::too_large,
-                    absl::StrCat("the state of an entity has at most ", entity_limits::state_bytes,
-                                 " bytes, not ", size));
 }
 
 // In a log of requests, std::bad_alloc in a write stops this replica: the others may have enough
@@ -64,6 +54,18 @@ bool run_guarded(const shard_draft& shard, const addressed_message& m,
 
 }  // namespace
 
+// No later handler could run on a state that cannot be loaded, not even to erase it.
+caf::error check_state(const entity_type& type, std::string_view state) {
+  if (!type.is_loadable(state))
+    return make_error(raft_errc::invalid, "the state of the entity could not be loaded again");
+  if (state.size() <= entity_limits::state_bytes) return {};
+  const auto size = size_of_value(state, type.parsed);
+  if (size <= entity_limits::state_bytes) return {};
+  return make_error(raft_errc::too_large,
+                    absl::StrCat("the state of an entity has at most ", entity_limits::state_bytes,
+                                 " bytes, not ", size));
+}
+
 void handled_message::fail(cause by, caf::error why) {
   if (!why) return;
   outcome = {.entity = std::move(outcome.entity), .event = std::move(outcome.event)};
@@ -74,6 +76,7 @@ void handled_message::fail(cause by, caf::error why) {
 
 std::optional<handled_message> run_handler(const shard_draft& shard, const addressed_message& m) {
   handled_message h{{m.to}};
+  if (m.is(entity_message::kind::task)) return std::nullopt;
   if (m.is(entity_message::kind::listing)) {
     const auto what = codec::decode_stored<list_entities>(m.entry.body);
     if (!what) return std::nullopt;
@@ -87,20 +90,25 @@ std::optional<handled_message> run_handler(const shard_draft& shard, const addre
     h.outcome.event = {m.is(entity_message::kind::timer), m.id};
   if (handler == nullptr) {
     if (const auto error = m.type->error_in(m.entry.body); !error.empty())
-      log_failure(m.to.key, "has no handler for the error of its call", m.from.key + ": " + error);
+      log_failure(m.to.key, "has no handler for the error of its call or task",
+                  m.from.key + ": " + error);
     return h;
   }
   if (!m.is_event())
     h.fail(cause::limit,
            check_own_key(m.to.key, shard.store().group(), shard.program().shard_count()));
   if (!h.error) h.fail(cause::rollout, check_since_version(shard, m));
-  if (!h.error && !run_guarded(shard, m, *handler, h)) return std::nullopt;
+  if (h.error) return h;
+  const auto began = std::chrono::steady_clock::now();
+  if (!run_guarded(shard, m, *handler, h)) return std::nullopt;
+  shard.store().metrics().count_handler(m.entry.id, m.to.type,
+                                        std::chrono::steady_clock::now() - began,
+                                        h.has_failed_by(cause::handler) || h.is_refused());
   return h;
 }
 
 void retry_later(const shard_draft& shard, const addressed_message& m, handled_message& h,
                  bool is_failure) {
-  constexpr size_t max_error_bytes = 500;
   if (!h.outcome.event) return;
   auto& event = *h.outcome.event;
   auto& retry = event.retry.emplace();
@@ -153,6 +161,25 @@ uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_
     refuse(make_error(raft_errc::busy, "too many calls wait for " + target_of(queue)),
            shard_.has_stalled(queue) ? cause::stalled_queue : cause::full_queue);
   return hold({.queue = queue, .entry = std::move(entry), .extra_calls = extra}, is_readable);
+}
+
+// A UUID of version 8. The founding id and the time keep a restored shard from using one again.
+std::string entity_write::next_task_id() const {
+  const auto unique =
+      codec::encode(std::tuple(shard_.store().founding(), now().value, next_id(), self()));
+  auto id = absl::StrFormat("%016x%016x", codec::hash_of(unique), codec::hash_of(unique + '+'));
+  id[12] = id[16] = '8';
+  for (const size_t at : {8, 13, 18, 23}) id.insert(at, "-");
+  return id;
+}
+
+uint64_t entity_write::add_task(std::string entry, bool is_readable) {
+  if (!shard_.store().logs_outcomes())
+    refuse(make_error(raft_errc::not_ready, "a task requires cluster version 5"));
+  if (entry.size() > entity_limits::task_bytes)
+    refuse(make_error(raft_errc::too_large,
+                      absl::StrCat("a task has at most ", entity_limits::task_bytes, " bytes")));
+  return hold({timer_queue, std::move(entry), task_due}, is_readable);
 }
 
 caf::error entity_write::check_callee(const entity_id& to) const {

@@ -43,6 +43,9 @@ struct handled_message {
   cause failed_by = cause::handler;
 };
 
+// No error if the state is within the limits.
+caf::error check_state(const entity_type& type, std::string_view state);
+
 // Returns nullopt if this program cannot decode the message.
 std::optional<handled_message> run_handler(const shard_draft& shard, const addressed_message& m);
 // Makes a failed timer or response a timer of the agenda. Unless `is_failure`, no operator learns
@@ -81,6 +84,9 @@ class entity_write {
   // `is_readable` says whether the entry could be decoded again.
   uint64_t add_timer(timer_delay delay, std::string entry, bool is_readable);
   uint64_t add_call(const entity_id& to, std::string entry, bool is_readable);
+  // What the worker of the next task gets as its id.
+  std::string next_task_id() const;
+  uint64_t add_task(std::string entry, bool is_readable);
   bool cancel_timer(uint64_t id);
   void erase() { erases_ = true; }
 

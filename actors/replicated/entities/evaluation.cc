@@ -22,6 +22,13 @@ std::string result_for_caller(const handled_message& h) {
                                      absl::StripPrefix(to_text(h.error), "raft: ")));
 }
 
+// A caller takes a handler's error as final, so a delayed attempt must not succeed. But these two
+// codes ask for another attempt.
+bool is_final(const handled_message& h) {
+  return !h.error || (h.has_failed_by(handled_message::cause::handler) &&
+                      !(h.error == raft_errc::busy) && !(h.error == raft_errc::not_ready));
+}
+
 }  // namespace
 
 std::optional<addressed_message> evaluation::address(std::optional<message_entry> entry,
@@ -35,21 +42,47 @@ std::optional<addressed_message> evaluation::address(std::optional<message_entry
   return draft().program().address(*entry);
 }
 
-// After a request is postponed, so are the later ones for its key, which keeps their order.
 std::string evaluation::request(const message_entry& entry, const translator& to_own) {
-  // With one more outcome, a bundle still fits into a batch of the log.
-  constexpr size_t max_request_bytes = 16 << 20;
   const auto m = address(entry, to_own);
   if (const auto version = draft().store().version(); !m && entry.since > version)
     return error_result(too_early_error(entry.since, version.value));
-  if (!m || m->is_event()) return failure_result(raft_errc::invalid, "the bytes are no request");
-  if (request_bytes_ >= max_request_bytes || postponed_.contains(m->to)) return postponed_result();
-  auto h = maker_.handle(*m);
+  if (!m || !m->is_request()) return failure_result(raft_errc::invalid, "the bytes are no request");
+  return handle_request(*m).result;
+}
+
+// After a request is postponed, so are the later ones for its key, which keeps their order.
+handled_message evaluation::handle_request(const addressed_message& m) {
   using why = handled_message::cause;
-  if (!h.has_failed_by(why::full_queue) && !h.has_failed_by(why::elsewhere))
-    return std::move(h.result);
-  postponed_.insert(m->to);
-  return postponed_result();
+  // With one more outcome, a bundle still fits into a batch of the log.
+  constexpr size_t max_request_bytes = 16 << 20;
+  handled_message h;
+  if (draft().store().content().is_frozen)
+    h.fail(why::limit, make_error(raft_errc::not_ready, "an operator has frozen the entities"));
+  else if (request_bytes_ >= max_request_bytes || postponed_.contains(m.to))
+    h.fail(why::full_queue, make_error(raft_errc::busy));
+  else
+    h = maker_.handle(m);
+  if (!h.has_failed_by(why::full_queue) && !h.has_failed_by(why::elsewhere)) return h;
+  postponed_.insert(m.to);
+  h.result = postponed_result();
+  return h;
+}
+
+// A repeat in the same evaluation is postponed until the table has the first result.
+std::string evaluation::idempotent(std::string_view payload, uint64_t window_ms,
+                                   const translator& to_own) {
+  const auto write = codec::decode<idempotent_request>(payload).value_or(idempotent_request());
+  const auto entry = parse_entry(write.entry).value_or(message_entry{});
+  const auto m = address(entry, to_own);
+  if (!m || !m->is_request()) return request(entry, to_own);
+  const auto& own = draft().program().description().types;
+  auto record = keys_.record_of(write, codec::encode(m->to), window_ms, own);
+  if (auto answer = keys_.answer_to(record, own)) return *std::move(answer);
+  if (const auto why = maker_.check_memory()) return error_result(why);
+  if (!new_keys_.insert(record.key).second) postponed_.insert(m->to);
+  auto h = handle_request(*m);
+  if (is_final(h)) maker_.set_key(std::move(record));
+  return std::move(h.result);
 }
 
 // Handles the calls in order, and stops at one that has to wait. The calling shard sends again each
@@ -72,7 +105,7 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
     if (call_results_.contains({batch.source, id})) result = call_results_.at({batch.source, id});
     if (!result) {
       const auto m = address(parse_entry(bytes), to_own);
-      if (!m || m->is_event()) break;
+      if (!m || !m->is_request()) break;
       const auto h = maker_.handle(*m);
       if (h.waits_for_members()) {
         obstacle = h.result;
@@ -101,12 +134,9 @@ const std::pair<const uint64_t, std::string>* evaluation::oldest_call(const std:
   return call != all.at(target).end() ? &*call : nullptr;
 }
 
-// Returns whether the response is handled, or kept for a retry.
 bool evaluation::respond(std::string_view entry, const translator& to_own) {
   const auto m = maker_.is_entry_full() ? std::nullopt : address(parse_entry(entry), to_own);
-  if (!m || !m->is(entity_message::kind::response)) return false;
-  auto h = maker_.handle(*m);
-  return !h.error || maker_.add_retry(*m, std::move(h));
+  return m && m->is(entity_message::kind::response) && !maker_.respond(*m);
 }
 
 // Only the oldest call takes a response, so a repeated one does nothing.
@@ -153,8 +183,10 @@ std::string evaluation::end_failures(std::optional<uint64_t> dropped) {
     if (next == all.end() || next->first > entity_write::parked_due) break;
     const auto agenda_id = next->second;
     const auto m = draft().program().address(timers.all().at(agenda_id).second);
-    if (!m || !draft().store().content().index.failing.contains(m->id)) continue;
-    if ((dropped && m->id != *dropped) || !draft().is_pending(agenda_id, *m)) continue;
+    const auto& index = draft().store().content().index;
+    const auto id = m ? index.failure_id(m->to, m->id) : 0;
+    if (!m || !index.failing.contains(id)) continue;
+    if ((dropped && id != *dropped) || !draft().is_pending(agenda_id, *m)) continue;
     event_end end{m->is(entity_message::kind::timer), m->id, agenda_id};
     if (!dropped) end.retry = {timer_queue, "", draft().now().value + 1};
     maker_.add_outcome({.entity = m->to, .event = std::move(end)});

@@ -13,9 +13,10 @@ namespace troupe::entity_detail {
 // leaves its steps in the outcome_maker. `to_own` converts the messages of the command's envelope.
 class evaluation {
  public:
-  explicit evaluation(outcome_maker& maker) : maker_(maker) {}
+  evaluation(outcome_maker& maker, const idempotency_table& keys) : maker_(maker), keys_(keys) {}
 
   std::string request(const message_entry& entry, const translator& to_own);
+  std::string idempotent(std::string_view payload, uint64_t window_ms, const translator& to_own);
   // `answer` is the envelope's result, to which it adds those of the calls.
   std::string calls(const types_envelope& batch, const translator& to_own, types_envelope answer);
   std::string responses(const types_envelope& batch, const translator& to_own);
@@ -32,9 +33,12 @@ class evaluation {
   std::optional<addressed_message> address(std::optional<message_entry> entry,
                                            const translator& to_own);
   const std::pair<const uint64_t, std::string>* oldest_call(const std::string& target);
+  handled_message handle_request(const addressed_message& m);
   bool respond(std::string_view entry, const translator& to_own);
 
   outcome_maker& maker_;
+  const idempotency_table& keys_;
+  std::set<idempotency_table::key_hash> new_keys_;
   std::string converted_;  // the body of the last addressed message, if it was converted
   bool pauses_calls_ = draft().store().asked().pauses_calls();
   size_t request_bytes_ = 0;

@@ -7,6 +7,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "../typed_state.h"
+#include "changes.h"
 #include "entity_effects.h"
 
 namespace troupe::entity_detail {
@@ -20,9 +21,13 @@ class handle_description;
 template <class E, class... Ms>
 class handle_description<E, types<Ms...>> {
  public:
-  using handle =
+  template <class... More>
+  using handle_with =
       caf::typed_actor<typename handler_of<E, Ms>::template signature_with<std::string>...,
-                       replies_to<list_entities>::with<entity_keys>>;
+                       replies_to<list_entities>::with<entity_keys>, More...>;
+  using handle =
+      std::conditional_t<has_feed<E>, handle_with<replies_to<read_changes>::with<changes<E>>>,
+                         handle_with<>>;
 
   static const actor_description& get() {
     static const auto& made = make();
@@ -38,6 +43,10 @@ class handle_description<E, types<Ms...>> {
      ...);
     b.add_request(described_type::of<listing_of<E>>(), codec::description_of<entity_keys>(),
                   listing_kind());
+    if constexpr (has_feed<E>) {
+      b.add_kind(change_query_kind());
+      b.fields().feed = feed_type::of<E>();
+    }
     b.fields().is_shard = true;
     return b.fields();
   }

@@ -6,8 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "actors/replicated/entities/change_reader.h"
 #include "actors/replicated/entities/keys.h"
 #include "actors/replicated/sessions/front.h"
+#include "actors/replicated/sessions/idempotent_message.h"
 #include "actors/runtime/compat/proxy.h"
 #include "caf/actor_cast.hpp"
 #include "caf/actor_config.hpp"
@@ -53,52 +55,62 @@ caf::behavior lister(caf::event_based_actor* self, const std::vector<caf::actor>
 
 class key_router final : public compat::proxy, public front_router {
  public:
-  key_router(caf::actor_config& config, std::vector<caf::actor> fronts, std::shared_ptr<void> kept)
-      : proxy(config), fronts_(std::move(fronts)), kept_(std::move(kept)) {}
+  key_router(caf::actor_config& config, std::vector<caf::actor> fronts, std::shared_ptr<void> kept,
+             const feed_type* feed)
+      : proxy(config), fronts_(std::move(fronts)), kept_(std::move(kept)), feed_(feed) {}
 
   const std::vector<caf::actor>& fronts() const override { return fronts_; }
   caf::actor with_fronts(std::vector<caf::actor> others) const override {
-    return route_by_key(std::move(others), kept_);
+    return route_by_key(std::move(others), kept_, feed_);
   }
 
  private:
   void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
                compat::context* where) override {
+    // Only a request for an entity has a use for an idempotency key.
+    if (const auto* inner = request_in(m); inner != nullptr && !is_for_entity(*inner))
+      m = caf::message(*inner);
+    const auto* inner = request_in(m);
+    const auto& request = inner != nullptr ? *inner : m;
     if (m.match_elements<caf::exit_msg>()) {
       for (const auto& front : fronts_)
         compat::enqueue(caf::actor_cast<caf::strong_actor_ptr>(front), sender, id, m, where);
-    } else if (auto why = check(m)) {
+    } else if (auto why = check(request)) {
       if (sender) compat::enqueue(sender, nullptr, id.response_id(), std::move(why), where);
     } else {
-      const auto to = caf::actor_cast<caf::strong_actor_ptr>(receiver_of(m));
+      const auto to = caf::actor_cast<caf::strong_actor_ptr>(receiver_of(request));
       compat::enqueue(to, std::move(sender), id, std::move(m), where);
     }
   }
 
-  static bool has_key(const caf::message& m) {
+  static bool is_for_entity(const caf::message& m) {
     return m.size() == 2 && m.match_element<std::string>(0);
   }
   static caf::error check(const caf::message& m) {
-    if (has_key(m)) return check_key(m.get_as<std::string>(0));
+    if (is_for_entity(m)) return check_key(m.get_as<std::string>(0));
     if (m.match_elements<list_entities>()) return check_listing(m.get_as<list_entities>(0));
     return {};
   }
   // An unknown message goes to the first front, which refuses it as any other front would.
   caf::actor receiver_of(const caf::message& m) {
     if (m.match_elements<list_entities>()) return home_system().spawn(lister, fronts_);
-    return fronts_[has_key(m) ? shard_of(m.get_as<std::string>(0), fronts_.size()) : 0];
+    if (feed_ != nullptr && m.match_elements<read_changes>())
+      return spawn_change_reader(fronts_, *feed_);
+    return fronts_[is_for_entity(m) ? shard_of(m.get_as<std::string>(0), fronts_.size()) : 0];
   }
 
   const std::vector<caf::actor> fronts_;
   const std::shared_ptr<void> kept_;
+  const feed_type* const feed_;  // may be null
 };
 
 }  // namespace
 
-caf::actor route_by_key(std::vector<caf::actor> fronts, std::shared_ptr<void> kept) {
+caf::actor route_by_key(std::vector<caf::actor> fronts, std::shared_ptr<void> kept,
+                        const feed_type* feed) {
   const auto first = fronts.front();
-  auto router = caf::actor_cast<caf::actor>(
-      compat::make_proxy<key_router>(first.home_system(), std::move(fronts), std::move(kept)));
+  auto router = caf::actor_cast<caf::actor>(compat::make_proxy<key_router>(
+      first.home_system(), std::move(fronts), std::move(kept), feed));
   first->attach_functor([address = router.address()](const caf::error& reason) {
     if (const auto running = caf::actor_cast<caf::actor>(address))
       static_cast<key_router*>(caf::actor_cast<caf::abstract_actor*>(running))

@@ -17,6 +17,7 @@ namespace troupe {
 struct entity_limits {
   static constexpr size_t key_bytes = 1024, state_bytes = 128 << 10, call_bytes = 128 << 10;
   static constexpr uint32_t listed_keys = 1000;
+  static constexpr size_t task_bytes = 1 << 20;  // and its result
 };
 
 // Asks for the first keys that begin with `prefix` and come after `after`.

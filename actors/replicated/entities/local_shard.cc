@@ -6,6 +6,7 @@
 #include "actors/command_format.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/entities/shard_machine.h"
+#include "actors/replicated/entities/shard_requests.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/runtime/compat/type_ids.h"
 
@@ -67,6 +68,24 @@ void local_shard::deliver(const std::string& target, uint64_t caller,
   const types_envelope responses{.messages = responses_to(program_, calls, *answer),
                                  .target = target};
   write(bytes_of({own_request::responses{}, codec::encode(responses)}));
+}
+
+size_t local_shard::run_tasks(type_hash task, const worker& work) {
+  const auto& program = program_of(program_);
+  task_poll poll;
+  for (const auto& [id, m] : program.messages())
+    if (m.task == task) poll.wanted[id] = UINT64_MAX;
+  const auto due =
+      value_in_result<task_batch>(read(bytes_of({own_request::due_tasks{}, codec::encode(poll)})))
+          .value_or(task_batch());
+  for (const auto& t : due) {
+    const auto m = program.address(t.entry).value();
+    const task_reports report{
+        {{t.agenda_id, t.failed_attempts, work(m.from.key, m.wrapped()), 0, true}}};
+    write(bytes_of({own_request::task_results{}, codec::encode(report)}));
+    deliver_calls();
+  }
+  return due.size();
 }
 
 void local_shard::advance_to(log_time end) {

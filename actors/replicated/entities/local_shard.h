@@ -25,6 +25,9 @@ class local_shard {
   void deliver_calls();
   // Fires each timer at its time, and delivers its calls then.
   void advance_to(log_time end);
+  // Gives each pending task of this type its last attempt, and returns their number.
+  using worker = std::function<std::string(const std::string& id, std::string_view task)>;
+  size_t run_tasks(type_hash task, const worker& work);
 
  private:
   void deliver(const std::string& target, uint64_t caller, const numbered_entries& calls);

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "../idempotency_table.h"
 #include "shard_messages.h"
 
 namespace troupe::entity_detail {
@@ -16,18 +17,31 @@ namespace troupe::entity_detail {
 using queue_id = uint32_t;
 inline constexpr queue_id timer_queue = 0;
 
-// A timer or call.
+// The agenda keeps a task as a timer that is never due. So tasks share the bounds, snapshots and
+// conversions of timers.
+inline constexpr uint64_t task_due = UINT64_MAX;
+
+// A timer, call or task.
 struct entity_effect {
   queue_id queue = timer_queue;
   std::string entry;
   uint64_t due = 0;         // the log time at which a timer fires
   std::string schema = {};  // of a retired type; all others are logged in the agreed types
+  // The id that the entity has got for it in another cluster.
+  std::optional<uint64_t> imported_id = {};
   // Not logged: as in agenda_index::large_calls.
   uint64_t extra_calls = 0;
 
-  bool is_timer() const { return queue == timer_queue; }
-  friend auto inspect(auto& f, entity_effect& e) { return f(e.queue, e.entry, e.due, e.schema); }
+  bool is_call() const { return queue != timer_queue; }
+  bool is_task() const { return due == task_due; }
+  bool is_timer() const { return !is_call() && !is_task(); }
+  friend auto inspect(auto& f, entity_effect& e) {
+    return f(e.queue, e.entry, e.due, e.schema, e.imported_id);
+  }
 };
+
+// Of an error that is kept for operators.
+inline constexpr size_t max_error_bytes = 500;
 
 // The end of an event, which is a timer or a response. An event has nobody to get an error, so one
 // that fails becomes a timer of the agenda again.
@@ -94,9 +108,34 @@ struct migration_step {
   friend auto inspect(auto& f, migration_step& m) { return f(m.type, m.next_key); }
 };
 
+struct task_progress {
+  uint64_t failed_attempts = 0;
+  uint64_t due = 0;        // the log time of its next attempt
+  std::string error = {};  // of the last one
+  friend auto inspect(auto& f, task_progress& p) { return f(p.failed_attempts, p.due, p.error); }
+};
+
+struct task_step {
+  uint64_t agenda_id = 0;
+  std::optional<task_progress> next = {};  // none: it has had its response
+  friend auto inspect(auto& f, task_step& s) { return f(s.agenda_id, s.next); }
+};
+
+// Imported states may hold the ids up to this one, so no new effect gets them.
+struct skipped_ids {
+  uint64_t up_to = 0;
+  friend auto inspect(auto& f, skipped_ids& s) { return f(s.up_to); }
+};
+
+struct freeze_step {
+  bool is_on = false;
+  friend auto inspect(auto& f, freeze_step& s) { return f(s.is_on); }
+};
+
 // The payload of own_request::outcomes, which replaces one command.
 struct outcome_entry {
-  using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step>;
+  using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step,
+                            task_step, skipped_ids, freeze_step>;
 
   // An entry is valid only after those that were evaluated with it and before it. The numbers show
   // whether one of them was left out, as when its session has just been evicted.
@@ -104,9 +143,10 @@ struct outcome_entry {
   bool begins_evaluation = false;
   std::string result;
   std::vector<step> steps;
+  std::optional<idempotency_table::record> key = {};  // under which the result is kept
 
   friend auto inspect(auto& f, outcome_entry& e) {
-    return f(e.number, e.begins_evaluation, e.result, e.steps);
+    return f(e.number, e.begins_evaluation, e.result, e.steps, e.key);
   }
 };
 

@@ -31,7 +31,11 @@ handled_message unhandled(const addressed_message& m, handled_message::cause by,
 
 handled_message run_unless_suspect(const shard_draft& shard, const addressed_message& m) {
   using why = handled_message::cause;
-  const machine_activity::request running(m.entry.body, m.entry.id);
+  // A response is known by its id, since the next attempt of a task may have another result.
+  const auto of_response =
+      m.is(entity_message::kind::response) ? codec::encode(std::tie(m.id, m.to)) : "";
+  const machine_activity::request running(of_response.empty() ? m.entry.body : of_response,
+                                          m.entry.id);
   if (running.must_wait())
     return unhandled(m, why::elsewhere,
                      make_error(raft_errc::busy, "an earlier leader still handles it"));
@@ -49,7 +53,17 @@ handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired
   auto h = run_unless_suspect(draft_, m);
   has_refused_ |= h.has_failed_by(why::harmful);
   if (h.outcome.event) h.outcome.event->fired = fired;
-  if (h.error) return h;
+  if (!h.error) admit(h, m.is_from_entity());
+  return h;
+}
+
+caf::error outcome_maker::respond(const addressed_message& m) {
+  auto h = handle(m);
+  return !h.error || add_retry(m, h) ? caf::error() : h.error;
+}
+
+void outcome_maker::admit(handled_message& h, bool ignores_memory) {
+  using why = handled_message::cause;
   if (const auto encoded = encoder_.encode(h.outcome); !encoded.ok())
     h.fail(why::rollout, make_error(raft_errc::invalid, std::string(encoded.message())));
   if (size_of_outcome(h.outcome) + h.result.size() > max_outcome_bytes)
@@ -58,14 +72,28 @@ handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired
                                                " bytes of result, timers and calls")));
   const auto of_timers = growth_of_timers(h.outcome);
   h.fail(why::limit, check_queues(h.outcome, of_timers > 0));
-  if (h.error) return h;
+  if (h.error) return;
   const auto growth = of_timers + growth_of_state_and_calls(h.outcome);
-  if (growth > 0 && free_memory_ <= 0 && !m.is_from_entity())
-    h.fail(why::limit, make_error(raft_errc::read_only, "the entities have reached entity-memory"));
-  if (h.error) return h;
+  if (growth > 0 && !ignores_memory) h.fail(why::limit, check_memory());
+  if (h.error) return;
   free_memory_ -= growth;
   add_outcome(std::exchange(h.outcome, {}));
-  return h;
+}
+
+caf::error outcome_maker::check_memory() const {
+  if (free_memory_ > 0) return {};
+  return make_error(raft_errc::read_only, "the entities have reached entity-memory");
+}
+
+void outcome_maker::add_task_step(task_step step) {
+  constexpr size_t of_numbers = 16;
+  entry_bytes_ += of_numbers + (step.next ? step.next->error.size() : 0);
+  add_step(std::move(step));
+}
+
+void outcome_maker::skip_ids(uint64_t up_to) {
+  if (up_to > draft_.last_id()) add_step(skipped_ids{up_to});
+  draft_.skip_ids(up_to);
 }
 
 bool outcome_maker::add_retry(const addressed_message& m, handled_message failed) {
@@ -117,6 +145,7 @@ std::string_view outcome_maker::finish_entry(std::string result) {
   command_ = head_;
   codec::append(command_, entry_);
   entry_.steps.clear();
+  entry_.key.reset();
   entry_.begins_evaluation = false;
   entry_bytes_ = 0;
   has_refused_ = false;
@@ -129,7 +158,6 @@ std::string_view outcome_maker::finish_entry(std::string result) {
 // cancel a timer or replace it by one of the same size.
 
 int64_t outcome_maker::growth_of_timers(const entity_outcome& o) const {
-  if (o.erases()) return 0;
   const auto& timers = draft_.store().asked().timers().all();
   const auto& pending = draft_.store().content().index.pending;
   const auto size_of = [&](uint64_t agenda_id) {
@@ -140,7 +168,8 @@ int64_t outcome_maker::growth_of_timers(const entity_outcome& o) const {
     if (const auto found = pending.find({o.entity, id}); found != pending.end())
       growth -= size_of(found->second);
   for (const auto& effect : o.effects)
-    if (effect.is_timer()) growth += queue_usage::size_in(timer_queue, effect.entry);
+    if (effect.is_task() || (effect.is_timer() && !o.erases()))
+      growth += queue_usage::size_in(timer_queue, effect.entry);
   return growth;
 }
 
@@ -148,7 +177,7 @@ int64_t outcome_maker::growth_of_state_and_calls(const entity_outcome& o) const 
   if (o.erases()) return 0;
   int64_t growth = 0;
   for (const auto& effect : o.effects)
-    if (!effect.is_timer()) growth += queue_usage::size_in(effect.queue, effect.entry);
+    if (effect.is_call()) growth += queue_usage::size_in(effect.queue, effect.entry);
   if (o.state.how != state_change::kind::whole) return growth;
   const auto before = draft_.find(o.entity);
   growth += std::ssize(o.state.bytes);
@@ -161,12 +190,12 @@ int64_t outcome_maker::growth_of_state_and_calls(const entity_outcome& o) const 
 // calls behind it.
 caf::error outcome_maker::check_queues(const entity_outcome& o, bool adds_timers) const {
   for (const auto& effect : o.effects) {
-    if (effect.is_timer() && !adds_timers) continue;
-    const auto* what = effect.is_timer() ? "timers" : "waiting calls";
+    if (!effect.is_call() && !adds_timers) continue;
+    const auto* what = effect.is_call() ? "waiting calls" : effect.is_task() ? "tasks" : "timers";
     if (draft_.usage().of(effect.queue, o.entity) >= max_key_bytes)
       return make_error(raft_errc::busy, absl::StrCat("the entity has too many ", what));
-    if (effect.is_timer() ? draft_.timer_bytes() >= agenda::max_timer_bytes
-                          : draft_.call_bytes() >= max_call_bytes)
+    if (effect.is_call() ? draft_.call_bytes() >= max_call_bytes
+                         : draft_.timer_bytes() >= agenda::max_timer_bytes)
       return make_error(raft_errc::busy, absl::StrCat("the shard has too many ", what));
   }
   return {};

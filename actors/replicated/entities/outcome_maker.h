@@ -33,6 +33,10 @@ class outcome_maker {
 
   // Runs the handler, and adds its outcome if it succeeds. `fired` is as in event_end.
   handled_message handle(const addressed_message& m, uint64_t fired = 0);
+  // Adds an outcome in this program's types, or lets it fail at a bound.
+  void admit(handled_message& h, bool ignores_memory = false);
+  // Returns no error if the response is handled, or kept for a retry.
+  caf::error respond(const addressed_message& m);
   // Adds the retry of a timer or response that has failed. Returns whether the members can read it.
   bool add_retry(const addressed_message& m, handled_message failed);
   // Logs the entity again, in the newest layout. One that cannot be migrated stays as it is.
@@ -40,6 +44,12 @@ class outcome_maker {
   // Its state and effects must be in the agreed types.
   void add_outcome(entity_outcome&& o);
   void add_step(auto step) { entry_.steps.emplace_back(std::move(step)); }
+  void add_task_step(task_step step);
+  void skip_ids(uint64_t up_to);
+  // The entry's result is kept under this key.
+  void set_key(idempotency_table::record key) { entry_.key = std::move(key); }
+  // The error for a write that adds bytes, if there is no room for any.
+  caf::error check_memory() const;
   // Returns the command with the steps so far, and begins the next one. It is valid until the next
   // call.
   std::string_view finish_entry(std::string result);

@@ -1,4 +1,4 @@
-// For tests: two types of entities.
+// For tests: three types of entities.
 #pragma once
 
 #include <chrono>
@@ -90,6 +90,40 @@ struct payer {
   friend auto inspect(auto& f, payer& p) { return TROUPE_FIELDS(f, p.text); }
 };
 
+struct mail {
+  using result = int64_t;
+  std::string to;
+  friend auto inspect(auto& f, mail& t) { return TROUPE_FIELDS(f, t.to); }
+};
+
+// Has a feed, and runs a task for each of `plan::to`. It adds up their results, with -1 for an
+// error.
+struct clerk {
+  using messages = troupe::types<plan, get>;
+  using timers = troupe::types<plan>;
+  using tasks = troupe::types<mail>;
+  static constexpr size_t shard_count = 4;
+  static constexpr std::chrono::hours feed_retention{1};
+  int64_t total = 0;
+
+  int64_t on(const get& /*m*/) const { return total; }
+  int64_t on(const plan& p, troupe::entity_effects<clerk>& fx) {
+    total += p.add;
+    uint64_t result = fx.cancel(p.cancel) ? 1 : 0;
+    for (const auto& t : p.later) result = fx.after(std::chrono::milliseconds(p.delay_ms), t);
+    for (const auto& to : p.to) fx.run(mail{to});
+    if (p.erases) fx.erase();
+    if (p.refuses) throw std::runtime_error("refused");
+    return static_cast<int64_t>(result);
+  }
+  void on(const troupe::response<mail, int64_t>& r) {
+    total += r.result.value_or(-1);
+    if (total < -10) throw std::runtime_error("too low");
+  }
+  friend auto inspect(auto& f, clerk& c) { return TROUPE_FIELDS(f, c.total); }
+};
+
 }  // namespace samples
 
-TROUPE_MESSAGE_TYPES(400, samples::add, samples::get, samples::plan, samples::notes);
+TROUPE_MESSAGE_TYPES(400, samples::add, samples::get, samples::plan, samples::notes, samples::mail,
+                     troupe::changes<samples::clerk>);

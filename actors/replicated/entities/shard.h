@@ -11,6 +11,7 @@
 
 #include "../typed_state.h"
 #include "agenda_index.h"
+#include "changes.h"
 #include "entity_check.h"
 #include "entity_effects.h"
 
@@ -39,6 +40,11 @@ template <class E>
   if constexpr (requires { E::versions; }) {
     t.versions = E::versions;
     t.has_own_versions = true;
+  }
+  if constexpr (has_feed<E>) {
+    static_assert(E::feed_retention >= std::chrono::seconds(1),
+                  "feed_retention is at least a second");
+    t.feed_retention_ms = timer_delay::of(E::feed_retention).ms;
   }
   t.new_state = []() -> const std::string& {
     static const auto bytes = encode_state(E{});
@@ -116,9 +122,6 @@ void handle(const M& m, entity_write& w) {
   if constexpr (IsEvent || !chosen::is_read) w.finish(encode_state(state));
 }
 
-template <class E, class M>
-using response_to = response<request_to<E, M>, typename handler_of<E, M>::stored_value>;
-
 template <class... Es>
 class shard {
  public:
@@ -136,19 +139,21 @@ class shard {
   [[gnu::cold]] static const shard_program& make() {
     auto& p = shard_program::make(count, described_type::of<shard_layout<Es...>>());
     p.builder().fields().make_state = [] { return make_shard_state(program()); };
-    (add_entity<Es>(p, typename Es::messages(), timers_of<Es>()), ...);
+    p.builder().fields().idempotency_window = std::max({idempotency_window_of<Es>()...});
+    (add_entity<Es>(p, typename Es::messages(), timers_of<Es>(), tasks_of<Es>()), ...);
     return p;
   }
 
-  template <class E, class... Requests, class... Timers>
+  template <class E, class... Requests, class... Timers, class... Tasks>
   static void add_entity(shard_program& p, types<Requests...> /*requests*/,
-                         types<Timers...> /*timers*/) {
+                         types<Timers...> /*timers*/, types<Tasks...> /*tasks*/) {
     mistakes::check_entity<E, Es...>(mistakes::handled_by<E>(types<Requests...>()));
     (mistakes::check_event<E, Timers>(), ...);
     p.add_type(describe_entity<E>());
     add_wrapper<E, list_entities, listing_of<E>, entity_keys>(p, kind::listing);
     p.builder().add_client_message(log_name_of<listing_of<E>>());
     (add_request<E, Requests>(p), ...);
+    (add_task<E, Tasks>(p), ...);
     (add_wrapper<E, Timers, timer_of<E, Timers>>(p, kind::timer), ...);
     (p.add_handler(id_of<timer_of<E, Timers>>(), id_of<E>(), {run<E, timer_of<E, Timers>, true>}),
      ...);
@@ -162,13 +167,26 @@ class shard {
     add_wrapper<E, M, request, result>(p, handler_of<E, M>::is_read ? kind::read : kind::write);
     p.builder().add_client_message(log_name_of<request>());
     p.builder().add_if_public<E, M, request>();
-    p.builder().add_call(response_maker<request, result>::describe());
     p.add_handler(id_of<request>(), id_of<E>(), {run<E, request, false>});
-    add_wrapper<E, M, response_to<E, M>>(p, kind::response).error_in = [](std::string_view body) {
-      const auto r = codec::decode_stored<response_to<E, M>>(body);
+    add_response<E, M, request, result, Es...>(p);
+  }
+
+  template <class E, class T>
+  static void add_task(shard_program& p) {
+    using result = typename task_result<T>::type;
+    add_wrapper<E, T, task_of<E, T>, result>(p, kind::task).task = id_of<T>();
+    add_response<E, T, task_of<E, T>, result, E>(p);
+  }
+
+  template <class E, class M, class Request, class Result, class... Callers>
+  static void add_response(shard_program& p) {
+    using wrapper = response<Request, Result>;
+    p.builder().add_call(response_maker<Request, Result>::describe());
+    add_wrapper<E, M, wrapper>(p, kind::response).error_in = [](std::string_view body) {
+      const auto r = codec::decode_stored<wrapper>(body);
       return r && !r->is_result_lost ? r->error : std::string();
     };
-    (add_response_handler<Es, response_to<E, M>, response<M, result>>(p), ...);
+    (add_response_handler<Callers, wrapper, response<M, Result>>(p), ...);
   }
 
   template <class E, class M, class Wrapper, class Result = std::monostate>

@@ -30,8 +30,8 @@ bool shard_draft::has_timer(const entity_id& owner, uint64_t id) const {
   if (const auto changed = changed_.find(owner);
       changed != changed_.end() && id <= changed->second.erased_up_to)
     return false;
-  if (ended_timers_.contains(id)) return false;
-  if (new_timers_.contains(id)) return new_timers_.at(id) == owner;
+  if (ended_timers_.contains({id, owner})) return false;
+  if (new_timers_.contains({id, owner})) return true;
   return store_.content().index.pending.contains({owner, id});
 }
 
@@ -63,16 +63,16 @@ void shard_draft::add(const entity_outcome& o) {
     if (o.event->retry)
       ++last_id_;
     else
-      ended_timers_.insert(o.event->id);
+      ended_timers_.emplace(o.event->id, o.entity);
   }
   for (const auto& effect : o.effects) {
     ++last_id_;
-    if (effect.is_timer()) new_timers_[last_id_] = o.entity;
+    if (effect.is_timer()) new_timers_.emplace(effect.imported_id.value_or(last_id_), o.entity);
     usage_.add(effect.queue, o.entity, queue_usage::size_in(effect.queue, effect.entry));
-    auto& bytes = effect.is_timer() ? timer_bytes_ : call_bytes_;
+    auto& bytes = effect.is_call() ? call_bytes_ : timer_bytes_;
     bytes += cost_of(effect.entry);
   }
-  ended_timers_.insert(o.cancelled.begin(), o.cancelled.end());
+  for (const auto id : o.cancelled) ended_timers_.emplace(id, o.entity);
   if (o.erases()) changed_[o.entity] = {std::nullopt, last_id_};
   if (o.state.how == state_change::kind::whole) changed_[o.entity].state = o.state.bytes;
 }

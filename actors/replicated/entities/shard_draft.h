@@ -45,6 +45,7 @@ class shard_draft {
 
   // Its state is whole, and in the table's newest layout.
   void add(const entity_outcome& o);
+  void skip_ids(uint64_t up_to) { last_id_ = std::max(last_id_, up_to); }
 
  private:
   struct changed_entity {
@@ -60,9 +61,9 @@ class shard_draft {
   std::map<entity_id, changed_entity> changed_;
   // A write looks its entity up several times.
   mutable std::pair<entity_id, std::optional<entity_table::stored>> last_found_;
-  std::map<uint64_t, entity_id> new_timers_;
-  std::set<uint64_t> ended_timers_;  // by the ids that their entities have got
-  std::set<uint64_t> fired_;         // by their ids in the agenda
+  // By the ids that their entities have got.
+  std::set<std::pair<uint64_t, entity_id>> new_timers_, ended_timers_;
+  std::set<uint64_t> fired_;  // by their ids in the agenda
   queue_usage usage_ = store_.usage().overlay();
   size_t timer_bytes_ = store_.asked().timers().bytes(),
          call_bytes_ = store_.asked().calls().bytes();

@@ -6,13 +6,24 @@
 #include <string>
 
 #include "actors/replicated/entities/entity_memory.h"
+#include "actors/replicated/entities/entity_metrics.h"
 #include "actors/replicated/types/actor_description.h"
 
 namespace troupe::entity_detail {
 
-// `program` is a shard_description. Without a `group`, the machine takes all keys.
-std::shared_ptr<machine> machine_of_shard(
-    const actor_description& program, const std::string& group = "",
-    std::shared_ptr<entity_memory> memory = std::make_shared<entity_memory>());
+// What the shards of one host count together.
+struct shard_accounting {
+  explicit shard_accounting(const shard_program& program) : metrics(program) {}
+  entity_memory memory;
+  entity_metrics metrics;
+};
+
+// `shard` is a shard_description.
+const shard_program& program_of(const actor_description& shard);
+
+// Without a `group`, the machine takes all keys. Without `shared`, it counts for itself.
+std::shared_ptr<machine> machine_of_shard(const actor_description& program,
+                                          const std::string& group = "",
+                                          std::shared_ptr<shard_accounting> shared = nullptr);
 
 }  // namespace troupe::entity_detail

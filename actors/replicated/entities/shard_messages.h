@@ -37,6 +37,34 @@ struct request_to {
   }
 };
 
+// The bytes before the message in the request_to of a client.
+inline std::string prefix_of_request(const std::string& key) {
+  return codec::encode(std::pair(key, entity_id()));
+}
+
+// It has the layout of a request_to, so its response finds the owner as that of a call does.
+template <class E, class T>
+struct task_of {
+  static std::string make_log_name() {
+    return absl::StrCat(log_name_of<E>(), "/task/", log_name_of<T>());
+  }
+
+  std::string task_id;
+  entity_id owner;
+  T message{};
+  friend auto inspect(auto& f, task_of& t) {
+    return TROUPE_FIELDS(f, t.task_id, t.owner, t.message);
+  }
+};
+
+// What the worker of a task responds with.
+template <class T>
+struct task_result : std::type_identity<std::monostate> {};
+template <class T>
+requires(!std::is_void_v<typename T::result>) struct task_result<T>
+    : std::type_identity<typename T::result> {
+};
+
 template <class E, class M>
 struct timer_of {
   static std::string make_log_name() {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/replicated/json/json.h"
+
 namespace troupe::entity_detail {
 
 shard_program::shard_program(size_t shard_count)
@@ -36,10 +38,11 @@ entity_message& shard_program::add_message(type_hash id, entity_message::kind wh
                                            type_hash entity) {
   using kind = entity_message::kind;
   if (what == kind::read || what == kind::write) builder_.set_is_read(id, what == kind::read);
-  return messages_[id] = {
-             .what = what,
-             .entity = entity,
-             .schema = codec::schema::parse(description_.types.messages.at(id).schema)};
+  const auto schema = codec::schema::parse(description_.types.messages.at(id).schema);
+  return messages_[id] = {.what = what,
+                          .entity = entity,
+                          .schema = schema,
+                          .wrapped = schema ? schema->of_last_field() : codec::schema()};
 }
 
 void shard_program::add_handler(type_hash message, type_hash entity, entity_handler handler) {
@@ -62,6 +65,8 @@ std::optional<addressed_message> shard_program::address(const message_entry& ent
   } else if (m.is(kind::response)) {
     m.from.type = m.to.type;
     static_cast<void>(fields(m.id, m.from.key, m.to.type, m.to.key));
+  } else if (m.is(kind::task)) {
+    static_cast<void>(fields(m.from.key, m.to.type, m.to.key));
   } else if (!m.is(kind::listing)) {
     static_cast<void>(fields(m.to.key, m.from.type, m.from.key));
   }
@@ -71,6 +76,27 @@ std::optional<addressed_message> shard_program::address(const message_entry& ent
 std::optional<addressed_message> shard_program::address(std::string_view entry) const {
   const auto parsed = parse_entry(entry);
   return parsed ? address(*parsed) : std::nullopt;
+}
+
+std::string_view addressed_message::wrapped() const {
+  using kind = entity_message::kind;
+  const auto before = is(kind::timer)  ? codec::encode(std::tie(to.key, id))
+                      : is(kind::task) ? codec::encode(std::tie(from.key, to))
+                                       : codec::encode(std::tie(to.key, from));
+  return entry.body.substr(before.size());
+}
+
+absl::StatusOr<type_hash> shard_program::type_named(const std::string& name) const {
+  std::vector<type_hash> found;
+  std::string all;
+  for (const auto id : type_ids_) {
+    const auto& own = at(id).name;
+    if (own == name) return id;
+    if (codec::without_namespace(own) == name) found.push_back(id);
+    absl::StrAppend(&all, all.empty() ? "" : ", ", own);
+  }
+  if (found.size() == 1) return found.front();
+  return absl::NotFoundError("name one of these types: " + all);
 }
 
 std::string schema_of_entity(const std::string& of_shard, const std::string& name) {

@@ -18,7 +18,8 @@ class entity_write;
 struct entity_type {
   std::string name;
   version_range versions;
-  bool has_own_versions = false;  // the struct declares `versions`
+  bool has_own_versions = false;   // the struct declares `versions`
+  uint64_t feed_retention_ms = 0;  // 0: it has no feed
   // These may throw.
   const std::string& (*new_state)() = nullptr;
   bool (*is_loadable)(std::string_view state) = nullptr;
@@ -39,16 +40,19 @@ struct entity_handler {
 
 // One of the wrappers in shard_messages.h, or the response to one.
 struct entity_message {
-  enum class kind : uint8_t { write, read, listing, timer, response };
+  enum class kind : uint8_t { write, read, listing, timer, response, task };
 
   kind what = kind::write;
   type_hash entity = 0;                               // for a response, the one that was called
   std::map<type_hash, entity_handler> handlers = {};  // by the type of entity
   std::string (*error_in)(std::string_view body) = nullptr;  // of a response that has failed
   parsed_schema schema = {};
+  codec::schema wrapped = {};  // of the program's message; not for a response
+  type_hash task = 0;          // of a task: the id of its type without the wrapper
 };
 
-// A message, and whom it concerns.
+// A message, and whom it concerns. A task is addressed to its owner, and has its id as the sender's
+// key.
 struct addressed_message {
   const entity_message* type = nullptr;
   message_entry entry{};
@@ -59,6 +63,9 @@ struct addressed_message {
   bool is_event() const {
     return is(entity_message::kind::timer) || is(entity_message::kind::response);
   }
+  bool is_request() const { return !is_event() && !is(entity_message::kind::task); }
+  // The program's message in a request, timer or task.
+  std::string_view wrapped() const;
   bool is_from_entity() const { return !from.key.empty(); }
 };
 
@@ -84,6 +91,12 @@ class shard_program {
   const std::vector<type_hash>& type_ids() const { return type_ids_; }
   const entity_type* find(type_hash id) const;
   const entity_type& at(type_hash id) const { return types_.at(id); }
+  // `name` is a log name, with or without its namespace.
+  absl::StatusOr<type_hash> type_named(const std::string& name) const;
+  const std::map<type_hash, entity_message>& messages() const { return messages_; }
+  const std::string& name_of(type_hash message) const {
+    return description_.types.messages.at(message).name;
+  }
   // Decodes only the wrapper. Returns nullopt for an unknown or malformed one.
   std::optional<addressed_message> address(const message_entry& entry) const;
   std::optional<addressed_message> address(std::string_view entry) const;

@@ -53,11 +53,16 @@ std::unique_ptr<erased_state> make_shard_state(const shard_program& program) {
 }
 
 std::string shard_state::problem() const {
+  if (store_.content().is_frozen) return "the entities are frozen until `ctl entities thaw`";
   for (const auto& [id, table] : store_.content().tables)
     if (!table.migrates_from() && table.oldest_stored_version() < table.version())
       return "an entity of " + store_.program().at(id).name +
              " cannot be migrated; the leader's log has its key";
-  return store_.content().index.problem();
+  const auto tasks = store_.content().tasks.failing();
+  if (auto of_events = store_.content().index.problem(); tasks == 0 || !of_events.empty())
+    return of_events;
+  return absl::StrCat(tasks, tasks == 1 ? " task keeps" : " tasks keep",
+                      " failing; see `ctl tasks`");
 }
 
 bool shard_state::read(const message_entry& entry, std::string& result) const {
@@ -140,8 +145,8 @@ std::unique_ptr<snapshot_source> shard_state::begin_snapshot() {
   const auto& c = store_.content();
   codec::image image;
   codec::writer into(image);
-  static_cast<void>(
-      into(c.last_number, c.requests_up_to, c.index, c.errors, uint64_t{c.tables.size()}));
+  static_cast<void>(into(c.last_number, c.requests_up_to, c.index, c.errors, c.tasks, c.is_frozen,
+                         uint64_t{c.tables.size()}));
   for (const auto& [id, table] : c.tables) static_cast<void>(into(id, table));
   return with_section(outcomes_section, "", snapshot_of_image(std::move(image)));
 }
@@ -151,10 +156,12 @@ absl::Status shard_state::restore(snapshot_source& from) {
   TROUPE_TRY_LET(const auto section, rest.take(outcomes_section));
   TROUPE_TRY_LET(const auto bytes, rest.take_rest());
   shard_content c{.logs_outcomes = true};
-  auto all = std::tie(c.last_number, c.requests_up_to, c.index, c.errors, c.tables);
+  auto all =
+      std::tie(c.last_number, c.requests_up_to, c.index, c.errors, c.tasks, c.is_frozen, c.tables);
   const auto recount = [](auto& table) { return table.second.recount(); };
   if (!section || !codec::reader(bytes).get_all(all) || !std::ranges::all_of(c.tables, recount))
     return absl::FailedPreconditionError("its entities cannot be read");
+  c.tasks.index_all();
   store_.content() = std::move(c);
   return absl::OkStatus();
 }
@@ -164,10 +171,10 @@ std::optional<std::unique_ptr<digest_source>> shard_state::begin_digest() {
   if (!store_.logs_outcomes()) return std::nullopt;
   const auto& c = store_.content();
   codec::image image{codec::image::purpose::digest};
-  static_cast<void>(codec::writer(image)(c.last_number, c.index, c.errors));
+  static_cast<void>(codec::writer(image)(c.last_number, c.index, c.errors, c.tasks, c.is_frozen));
   for (const auto& [id, table] : c.tables)
     add_table(image, &table, [](entity_table::stored state, std::string& out) {
-      codec::append(out, state.layout);
+      codec::append(out, std::pair(state.layout, state.change));
       if (state.layout != entity_table::computed_layout) out += state.bytes;
     });
   return digest_of_image(std::move(image), codec::hash_of(outcomes_section));

@@ -39,13 +39,17 @@ queue_id shard_store::queue_to(const entity_id& callee) const {
   return static_cast<queue_id>(shard_of(callee.key, program_.shard_count()) + 1);
 }
 
+addressed_message shard_store::pending(uint64_t agenda_id) const {
+  return program_.address(asked().timers().all().at(agenda_id).second).value();
+}
+
 size_t shard_store::bytes() const {
   // Beyond what the agenda counts: its order by time, agenda_index and queue_usage.
   constexpr size_t timer_overhead = 256;
   const auto& timers = asked().timers();
   size_t sum = timers.bytes() + timers.all().size() * timer_overhead + asked().calls().bytes();
   for (const auto& [type, table] : content_.tables) sum += table.bytes();
-  return sum;
+  return sum + content_.tasks.bytes();
 }
 
 std::optional<log_time> shard_store::last_progress(queue_id calls) const {
@@ -64,6 +68,8 @@ void shard_store::follow(const agreed_types& agreed) {
   for (const auto& [name, version] : agreed.entity_versions)
     content_.tables.try_emplace(id_of_name(name), "")
         .first->second.agree(schema_of_entity(agreed.types.state, name), version);
+  for (auto& [id, table] : content_.tables)
+    if (const auto* type = program_.find(id)) table.begin_feed(type->feed_retention_ms);
   from_agreed_ = {all_types_of(agreed.types, translator::part::message),
                   program_.description().types};
 }
@@ -96,7 +102,7 @@ void shard_store::change_state(const entity_id& entity, const state_change& chan
   if (change.how == kind::none) return;
   auto& table =
       content_.tables.try_emplace(entity.type, program_.at(entity.type).schema).first->second;
-  if (change.how == kind::erased) return table.erase(entity.key);
+  if (change.how == kind::erased) return table.erase(entity.key, asked().now());
   if (change.how == kind::whole) return table.put(entity.key, change.bytes);
   const auto before = table.find(entity.key);
   const auto after = before ? apply_patch(before->bytes, change) : std::nullopt;
@@ -110,14 +116,15 @@ void shard_store::end_event(const entity_id& entity, event_end event) {
   auto& index = content_.index;
   auto fired = take_timer(entity, event.fired);
   if (event.is_timer) index.pending.erase({entity, event.id});
-  if (!event.retry) return forget_failure(event.id);
+  if (!event.retry) return forget_failure(entity, event.id);
   const auto again = add_timer(entity, event.retry->due,
                                event.fired != 0 ? std::move(fired) : in_own_types(*event.retry));
   if (event.is_timer) index.pending[{entity, event.id}] = again;
   if (event.error.empty()) return;
-  index.failing[event.id] = {program_.at(entity.type).name, entity.key};
+  const auto id = index.failure_id(entity, event.id);
+  index.failing[id] = {program_.at(entity.type).name, entity.key};
   // In a log of requests, the text of an error may differ between the replicas.
-  if (logs_outcomes()) content_.errors[event.id] = std::move(event.error);
+  if (logs_outcomes()) content_.errors[id] = std::move(event.error);
 }
 
 std::string shard_store::in_own_types(entity_effect& effect) const {
@@ -137,9 +144,14 @@ std::string shard_store::in_own_types(entity_effect& effect) const {
 void shard_store::add_effect(const entity_id& owner, entity_effect effect) {
   auto& index = content_.index;
   auto entry = in_own_types(effect);
-  if (effect.is_timer()) {
-    const auto id = add_timer(owner, effect.due, std::move(entry));
-    index.pending[{owner, id}] = id;
+  if (!effect.is_call()) {
+    const auto type = type_of_entry(entry);
+    const auto agenda_id = add_timer(owner, effect.due, std::move(entry));
+    const auto id = effect.imported_id.value_or(agenda_id);
+    if (effect.is_task())
+      content_.tasks.add(agenda_id, {owner, id, type, {.due = asked().now().value}});
+    else
+      index.pending[{owner, id}] = agenda_id;
     return;
   }
   const auto& target = target_of(effect.queue);
@@ -169,7 +181,7 @@ void shard_store::cancel_timer(const entity_id& owner, uint64_t id) {
   auto& pending = content_.index.pending;
   take_timer(owner, std::as_const(pending).at({owner, id}));
   pending.erase({owner, id});
-  forget_failure(id);
+  forget_failure(owner, id);
 }
 
 // A timer that outlived its entity would create it again.
@@ -182,7 +194,8 @@ void shard_store::cancel_all_timers(const entity_id& owner) {
   }
 }
 
-void shard_store::forget_failure(uint64_t id) {
+void shard_store::forget_failure(const entity_id& owner, uint64_t id) {
+  id = content_.index.failure_id(owner, id);
   content_.index.failing.erase(id);
   content_.errors.erase(id);
 }
@@ -224,6 +237,16 @@ void shard_store::apply(const finished_calls& calls) {
     table.finish(calls.target, id);
   }
   if (calls.are_abandoned) table.note_abandoned(calls.target, calls.up_to);
+}
+
+void shard_store::apply(task_step&& step) {
+  auto task = content_.tasks.take(step.agenda_id);
+  if (step.next) {
+    task.progress = *std::move(step.next);
+    content_.tasks.add(step.agenda_id, std::move(task));
+  } else {
+    take_timer(task.owner, step.agenda_id);
+  }
 }
 
 void shard_store::apply(const migration_step& step) {

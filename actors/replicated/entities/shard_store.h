@@ -9,8 +9,11 @@
 #include "actors/replicated/entities/agenda_index.h"
 #include "actors/replicated/entities/entity_table.h"
 #include "actors/replicated/entities/queue_usage.h"
+#include "actors/replicated/entities/task_table.h"
 
 namespace troupe::entity_detail {
+
+class entity_metrics;
 
 inline const std::string& target_of(queue_id calls) { return group_of_shard(calls - 1); }
 
@@ -22,20 +25,28 @@ struct shard_content {
   cow_map<uint64_t, std::string> errors;  // of those in agenda_index::failing
   uint64_t last_number = 0;               // of an outcome_entry
   uint64_t requests_up_to = 0;  // the end of the part of the log that has requests, if any
+  task_table tasks;
+  bool is_frozen = false;  // it takes no request that writes, and fires no timer or task
 };
 
 class shard_store {
  public:
   explicit shard_store(const shard_program& program) : program_(program) {}
 
-  // `asked` must outlive all further calls.
-  void attach(agenda& asked) { asked_ = &asked; }
+  // Both must outlive all further calls.
+  void attach(agenda& asked, entity_metrics& metrics) {
+    asked_ = &asked;
+    metrics_ = &metrics;
+  }
+  void set_founding(uint64_t founding) { founding_ = founding; }
   void set_group(const std::string& name) { group_ = name; }
   void set_version(machine_version now) { version_ = now; }
 
   const shard_program& program() const { return program_; }
   const std::string& group() const { return group_; }
   const agenda& asked() const { return *asked_; }
+  entity_metrics& metrics() const { return *metrics_; }
+  uint64_t founding() const { return founding_; }
   shard_content& content() { return content_; }
   const shard_content& content() const { return content_; }
   bool logs_outcomes() const { return content_.logs_outcomes; }
@@ -46,7 +57,9 @@ class shard_store {
   const entity_table* table_of(type_hash type) const;
   entity_keys list(type_hash type, const list_entities& what) const;
   queue_id queue_to(const entity_id& callee) const;
-  // What the entities, timers and calls take in memory, about.
+  // The timer, failed response or task with this id, which must exist.
+  addressed_message pending(uint64_t agenda_id) const;
+  // What the entities, timers, calls and tasks take in memory, about.
   size_t bytes() const;
 
   // -- only while it logs outcomes --
@@ -63,6 +76,9 @@ class shard_store {
   void apply(const handled_calls& calls);
   void apply(const finished_calls& calls);
   void apply(const migration_step& step);
+  void apply(task_step&& step);
+  void apply(skipped_ids ids) { asked_->skip_ids(ids.up_to); }
+  void apply(freeze_step step) { content_.is_frozen = step.is_on; }
 
  private:
   void change_state(const entity_id& entity, const state_change& change);
@@ -73,11 +89,13 @@ class shard_store {
   std::string take_timer(const entity_id& owner, uint64_t agenda_id);
   void cancel_timer(const entity_id& owner, uint64_t id);
   void cancel_all_timers(const entity_id& owner);
-  void forget_failure(uint64_t id);
+  void forget_failure(const entity_id& owner, uint64_t id);
   void count_call(const std::string& entry, int sign);
 
   const shard_program& program_;
   agenda* asked_ = nullptr;
+  entity_metrics* metrics_ = nullptr;
+  uint64_t founding_ = 0;
   std::string group_;
   machine_version version_ = program_.machine_versions().oldest;
   shard_content content_;

@@ -216,7 +216,11 @@ class json_reader {
 absl::StatusOr<std::string> from_json(const schema& type, std::string_view text) {
   const auto value = parse_json(text);
   TROUPE_TRY(value.status());
-  return json_reader(type).read(*value);
+  return from_parsed_json(type, *value);
+}
+
+absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value) {
+  return json_reader(type).read(value);
 }
 
 }  // namespace troupe::codec

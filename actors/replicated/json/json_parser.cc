@@ -9,15 +9,12 @@
 namespace troupe::codec {
 namespace {
 
-// Each value costs far more time and memory than its few bytes of text.
-constexpr size_t max_json_depth = 64, max_json_values = 50'000;
-
 // Its functions are those of nlohmann::json_sax.
 class json_builder {
  public:
   using json = nlohmann::json;
 
-  explicit json_builder(json& into) : next_(&into) {}
+  json_builder(json& into, json_limits limits) : limits_(limits), next_(&into) {}
   const std::string& error() const { return error_; }
 
   bool null() { return add(nullptr); }
@@ -44,7 +41,8 @@ class json_builder {
   }
 
   bool key(const std::string& name) {
-    if (open_.back()->contains(name)) return fail(printable_name(name), ": it is there twice");
+    if (open_.back()->contains(name))
+      return fail(path(), printable_name(name), ": it is there twice");
     next_ = &(*open_.back())[last_key_ = name];
     return true;
   }
@@ -60,18 +58,30 @@ class json_builder {
   bool add(json value) {
     if (!open_.empty() && open_.back()->is_array()) next_ = &open_.back()->emplace_back();
     *next_ = std::move(value);
-    return ++values_ <= max_json_values || fail("JSON has at most ", max_json_values, " values");
+    return ++values_ <= limits_.values || fail("JSON has at most ", limits_.values, " values");
   }
   bool open(json empty) {
     if (!add(std::move(empty))) return false;
     open_.push_back(next_);
-    return open_.size() <= max_json_depth || fail("JSON nests at most ", max_json_depth, " deep");
+    return open_.size() <= limits_.depth || fail("JSON nests at most ", limits_.depth, " deep");
   }
   bool fail(const auto&... why) {
     error_ = absl::StrCat(why...);
     return false;
   }
 
+  // Of the innermost open object, with a dot at its end.
+  std::string path() const {
+    std::string text;
+    for (size_t i = 1; i < open_.size(); ++i)
+      for (const auto& item : open_[i - 1]->items())
+        if (&item.value() == open_[i])
+          text += open_[i - 1]->is_array() ? "[" + item.key() + "]"
+                                           : (i > 1 ? "." : "") + printable_name(item.key());
+    return text.empty() ? "" : text + ".";
+  }
+
+  const json_limits limits_;
   json* next_;
   size_t values_ = 0;
   std::vector<json*> open_;
@@ -80,12 +90,12 @@ class json_builder {
 
 }  // namespace
 
-absl::StatusOr<nlohmann::json> parse_json(std::string_view text) {
+absl::StatusOr<nlohmann::json> parse_json(std::string_view text, json_limits limits) {
   // The parser would take a zero byte for the end.
   if (text.find('\0') != std::string_view::npos)
     return absl::InvalidArgumentError("the JSON has a zero byte; send it as UTF-8, not UTF-16");
   nlohmann::json value;
-  json_builder builder(value);
+  json_builder builder(value, limits);
   if (!nlohmann::json::sax_parse(text, &builder))
     return absl::InvalidArgumentError(builder.error());
   return absl::StatusOr<nlohmann::json>(absl::in_place, std::move(value));

@@ -7,10 +7,19 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/status/statusor.h"
+#include "actors/replicated/types/schema.h"
 
 namespace troupe::codec {
 
+// Each value costs far more time and memory than its few bytes of text.
+struct json_limits {
+  size_t depth = 64, values = 50'000;
+};
+
 // A number such as 5.0 becomes an integer.
-absl::StatusOr<nlohmann::json> parse_json(std::string_view text);
+absl::StatusOr<nlohmann::json> parse_json(std::string_view text, json_limits limits = {});
+
+// As from_json.
+absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value);
 
 }  // namespace troupe::codec

@@ -21,6 +21,8 @@ class bundle_wrapper {
   // Returns the results of the calls. `results` begins with the envelope's result, which is left
   // out.
   virtual frames results_of(calls messages, frames_view results) = 0;
+  // Returns the command for a write with an idempotency key, or nullopt if the key is invalid.
+  virtual std::optional<std::string> with_key(std::string_view command, const std::string& key) = 0;
 
   // Returns the number for call::sender. The wrapper may monitor the sender; the front then passes
   // the down message to on_down().

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/protocol/messages/lifetime.h"
-#include "actors/replicated/types/entries.h"
+#include "actors/replicated/sessions/idempotent_message.h"
 #include "actors/runtime/compat/monitor_owner.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
@@ -14,11 +14,6 @@ namespace troupe {
 namespace {
 
 constexpr std::chrono::seconds deadline_check_interval(1);
-
-bool is_of_kind(const compat::content& m, const request_kind& kind) {
-  if (kind.matches != nullptr) return kind.matches(m);
-  return m.match_elements<std::string>() && type_of_entry(m.get_as<std::string>(0)) == kind.type;
-}
 
 }  // namespace
 
@@ -34,7 +29,8 @@ front::front(caf::actor_config& config, options o)
     : base(config),
       kept_(std::move(o.kept)),
       options_(std::move(o)),
-      queue_(options_.timeout, options_.session, options_.repeats_postponed) {}
+      queue_(options_.timeout, options_.session, options_.repeats_postponed, options_.on_response) {
+}
 
 caf::behavior front::make_behavior() {
   lifetime::manage(this);
@@ -77,13 +73,20 @@ caf::resumable::resume_result front::resume(compat::context* where, size_t max_m
 
 // Queues a request, and sends `wake` to the front itself. The requests that are already in the
 // mailbox are handled before `wake`, and so share a bundle.
-bool front::on_request(const compat::content& message) {
-  const auto kind =
-      std::ranges::find_if(options_.kinds, [&](const auto& k) { return is_of_kind(message, k); });
-  if (kind == options_.kinds.end()) return false;
+bool front::on_request(const compat::content& message, const std::string* key) {
+  const auto kind = std::ranges::find_if(
+      options_.kinds, [&](const auto& k) { return options_.is_of_kind(message, k); });
+  if (kind == options_.kinds.end()) {
+    const auto* inner = wrapper_ && key == nullptr ? request_in(message) : nullptr;
+    return inner != nullptr &&
+           on_request(compat::content_of(*inner), &message.get_as<std::string>(1));
+  }
+  request_queue::rewriter add_key;
+  if (key != nullptr && !kind->is_read)
+    add_key = [this, key](std::string_view command) { return wrapper_->with_key(command, *key); };
   const auto now = wake_sent_at_ ? *wake_sent_at_ : clock().now();
   const auto sender = wrapper_ && !kind->is_read ? wrapper_->number_of(current_sender()) : 0;
-  queue_.add(*kind, message, make_response_promise(), now, sender);
+  queue_.add(*kind, message, make_response_promise(), now, sender, add_key);
   if (wake_sent_at_) return true;
   // A write whose bundle waits for more requests needs no `wake`, since `hold_` will send it.
   const bool is_held_back = !kind->is_read && hold_.armed() && queue_.held_until(now);

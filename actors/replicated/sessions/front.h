@@ -56,6 +56,9 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     std::shared_ptr<void> kept = nullptr;  // until the front exits; settings() does not have it
     bool is_of_host = false;
     bool repeats_postponed = false;  // see request_queue
+    request_queue::observer on_response = {};
+    bool (*is_of_kind)(const compat::content&, const request_kind&) =
+        [](const compat::content& m, const request_kind& kind) { return kind.matches(m); };
   };
 
   // How long the front waits for the outcome of one attempt. A server reports most failures sooner.
@@ -84,7 +87,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     uint32_t answered = 0;  // how many of the bundle's queries had results before this attempt
   };
 
-  bool on_request(const compat::content& message);
+  bool on_request(const compat::content& message, const std::string* key = nullptr);
   void on_tick(const tick& t);
   void advance(instant now);
   bool has_envelope(const bundle& r) const { return wrapper_ && !r.calls.empty(); }

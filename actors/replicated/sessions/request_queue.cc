@@ -34,13 +34,16 @@ retry_queue<request_queue::bundle> new_lane(uint64_t session) {
 
 }  // namespace
 
-request_queue::request_queue(duration timeout, uint64_t session, bool repeats_postponed)
+request_queue::request_queue(duration timeout, uint64_t session, bool repeats_postponed,
+                             observer on_response)
     : timeout_(timeout),
       repeats_postponed_(repeats_postponed),
+      on_response_(std::move(on_response)),
       lanes_{new_lane(session), new_lane(session)} {}
 
 void request_queue::add(const request_kind& kind, const compat::content& message,
-                        caf::response_promise promise, instant now, uint64_t sender_number) {
+                        caf::response_promise promise, instant now, uint64_t sender_number,
+                        const rewriter& rewrite) {
   replies_.on_request();
   pacer_.on_request();
   encoded_.clear();
@@ -49,6 +52,14 @@ void request_queue::add(const request_kind& kind, const compat::content& message
     tag = kind.encode(message, scratch_, encoded_);
   } catch (...) {  // NOLINT(bugprone-empty-catch): a program's `inspect` has thrown; see below
   }
+  if (tag && rewrite) {
+    const auto command = rewrite(*encoded_.begin());
+    encoded_.clear();
+    if (command)
+      encoded_.add(*command);
+    else
+      tag.reset();
+  }
   const auto cost = encoded_.bytes().size() + call_cost;
   if (!tag || bytes_ + cost > max_bytes) {
     const auto why = !tag               ? raft_errc::invalid
@@ -56,6 +67,7 @@ void request_queue::add(const request_kind& kind, const compat::content& message
                                         : raft_errc::busy;
     encoded_ = {};
     scratch_ = {};
+    if (on_response_) on_response_(kind.type, {}, /*is_error=*/true);
     return compat::deliver(promise, kind.respond({why, tag.value_or(0), {}, {}}));
   }
   bytes_ += cost;
@@ -78,7 +90,8 @@ void request_queue::add(const request_kind& kind, const compat::content& message
     r.after = std::max(r.after, earlier->number);
   }
   r.items.add_all(encoded_);
-  r.calls.push_back({std::move(promise), &kind, *tag, encoded_.size(), sender_number, r.deadline});
+  r.calls.push_back(
+      {std::move(promise), &kind, *tag, encoded_.size(), sender_number, r.deadline, now});
 }
 
 request_queue::bundle& request_queue::open_bundle(lane l, instant now) {
@@ -133,6 +146,7 @@ bool request_queue::may_send(lane l, const bundle& r) const {
 }
 
 void request_queue::respond(instant now) {
+  responded_at_ = now;
   for (const auto l : {writes, reads})
     while (!lanes_[l].empty() && settle_oldest(l, now)) lanes_[l].remove_oldest();
 }
@@ -234,6 +248,7 @@ void request_queue::abandon() {
 void request_queue::respond_to(lane l, bundle& r, raft_errc code) {
   bytes_ -= std::exchange(r.items, {}).bytes().size() + r.calls.size() * call_cost;
   const bool has_results = code == raft_errc::none;
+  const bool has_no_effect = !r.is_finished() && !r.may_take_effect();
   auto index = has_results ? r.index : log_index();
   auto rest = has_results ? frames_view(r.results) : frames_view();
   for (auto& c : std::exchange(r.calls, {})) {
@@ -241,7 +256,10 @@ void request_queue::respond_to(lane l, bundle& r, raft_errc code) {
     if (--sender->second.calls == 0) senders_.erase(sender);
     if (l == writes && has_results) index += c.count;
     const auto results = take_front(rest, c.count);
-    auto response = c.kind->respond({code, c.tag, index, results});
+    auto response = c.kind->respond({code, c.tag, index, results, has_no_effect});
+    if (on_response_)
+      on_response_(c.kind->type, responded_at_ - c.arrived,
+                   results.empty() || !(*results.begin()).starts_with(value_follows));
     replies_.add(std::move(c.promise), std::move(response), results.bytes().size());
   }
 }

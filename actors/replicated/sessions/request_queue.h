@@ -7,6 +7,7 @@
 // bundles.
 #pragma once
 
+#include <functional>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -31,6 +32,7 @@ class request_queue {
     uint32_t count;    // the number of its commands or queries
     uint64_t sender;   // as client::number
     instant deadline;  // of its first bundle
+    instant arrived;
   };
   struct bundle : retry_state {
     frames items;
@@ -47,15 +49,20 @@ class request_queue {
     frames results;        // for reads, these may arrive over several attempts
   };
   enum lane { writes, reads };
+  // For metrics: learns of each response, and how long the request has taken.
+  using observer = std::function<void(uint32_t type, duration latency, bool is_error)>;
+  // Replaces the only command of a request. Nullopt makes the request invalid.
+  using rewriter = std::function<std::optional<std::string>(std::string_view command)>;
 
   // With `repeats_postponed`, a write that gets postponed_result() is sent again. Only one bundle
   // of writes is in flight then, since a later one could overtake that write.
-  request_queue(duration timeout, uint64_t session, bool repeats_postponed = false);
+  request_queue(duration timeout, uint64_t session, bool repeats_postponed = false,
+                observer on_response = {});
 
   // Adds a request to a bundle. A request that cannot be encoded or does not fit is refused at
   // once.
   void add(const request_kind& kind, const compat::content& message, caf::response_promise promise,
-           instant now, uint64_t sender_number = 0);
+           instant now, uint64_t sender_number = 0, const rewriter& rewrite = {});
 
   retry_queue<bundle>& bundles(lane l) { return lanes_[l]; }
   reply_queue& replies() { return replies_; }
@@ -86,6 +93,8 @@ class request_queue {
 
   duration timeout_;
   bool repeats_postponed_;
+  observer on_response_;
+  instant responded_at_;
   retry_queue<bundle> lanes_[2];
   reply_queue replies_;
   bundle_pacer pacer_;

@@ -19,6 +19,9 @@ namespace troupe {
 
 class agenda;
 class erased_state;
+namespace entity_detail {
+struct feed_type;
+}
 
 // Makes the message for the receiver of outputs, which is empty if the entry cannot be read.
 using output_decoder = caf::message (*)(const std::string& group, uint64_t life, uint64_t id,
@@ -71,6 +74,8 @@ struct actor_description {
     machine_version since;
   };
   std::vector<public_message> public_messages = {};
+  std::chrono::milliseconds idempotency_window = {};
+  const entity_detail::feed_type* feed = nullptr;  // of a handle whose entities have one
 };
 
 // What a handler's `effects` are made of.

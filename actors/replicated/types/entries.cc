@@ -53,6 +53,21 @@ const std::string& postponed_result() {
   return *result;
 }
 
+std::string full_machine_result() {
+  return error_result(make_error(
+      raft_errc::busy, "busy: the actor has too many pending effects or idempotency keys"));
+}
+
+std::string reused_key_result() {
+  return error_result(make_error(raft_errc::precondition_failed,
+                                 "the idempotency key was used with another message"));
+}
+
+bool is_declined(std::string_view result) {
+  return result == full_machine_result() || result == reused_key_result() ||
+         to_text(error_in(result)).starts_with("raft: requires version ");
+}
+
 caf::error too_early_error(machine_version needed, uint64_t running) {
   return make_error(raft_errc::not_ready, absl::StrCat("requires version ", needed.value,
                                                        "; the cluster runs ", running));

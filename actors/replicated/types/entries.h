@@ -99,5 +99,10 @@ caf::error too_early_error(machine_version needed, uint64_t running);
 // The result of a write that has had no effect, because it must wait for a full queue. A front
 // sends such a write again until its deadline. It is an error that equals raft_errc::busy.
 const std::string& postponed_result();
+// Further results of a write that no handler has got.
+std::string full_machine_result();
+std::string reused_key_result();
+// Whether it is one of those two, or has a too_early_error.
+bool is_declined(std::string_view result);
 
 }  // namespace troupe

@@ -58,10 +58,14 @@ struct entity_failures {
   friend auto inspect(auto& f, entity_failures& x) { return f(x.count, x.oldest); }
 };
 
-struct entity_report {
-  std::string json, error = {};  // one of them is empty
+// A write with an idempotency key.
+struct idempotent_request {
+  static constexpr size_t max_key_bytes = 255;
 
-  friend auto inspect(auto& f, entity_report& r) { return f(r.json, r.error); }
+  std::string key;
+  uint64_t fingerprint = 0;  // of the message, by codec::hash_of_value
+  std::string entry;
+  friend auto inspect(auto& f, idempotent_request& r) { return f(r.key, r.fingerprint, r.entry); }
 };
 
 std::string result_with(const auto& value) { return value_follows + codec::encode(value); }

@@ -37,7 +37,9 @@ cluster_version own_entry::needed_version() const {
   if (is<own_request::calls, own_request::responses>()) return cluster_version::envelopes;
   if (is<own_request::name_life, own_request::fail_calls, own_request::pause_calls>())
     return cluster_version::lives;
-  if (is<own_request::outcomes, own_request::retry_failures, own_request::drop_failure>())
+  if (is<own_request::outcomes, own_request::retry_failures, own_request::drop_failure,
+         own_request::idempotent, own_request::task_results, own_request::retry_tasks,
+         own_request::fail_task, own_request::import_lines, own_request::freeze>())
     return cluster_version::outcomes;
   return cluster_version::none;
 }

@@ -67,8 +67,28 @@ struct drop_failure {
   uint64_t id = 0;
 };
 
-// A query with the name of a type and a key, for an entity_report.
+// A query with the name of a type and a key, for the entity as JSON.
 struct entity {};
+// entities/shard_requests.h has the payloads and answers of the following ones.
+struct due_tasks {};     // a query with a task_poll, for a task_batch
+struct task_results {};  // with task_reports; returns a task_receipt
+struct tasks {};         // a query for a task_list
+struct retry_tasks {};   // returns how many it has made due
+struct fail_task {};     // with a task's id; returns how many it has found
+struct changes {};       // a query with a change_query, for a change_page
+struct summary {};       // a query for a shard_summary
+struct export_page {};   // a query with an export_query, for an exported_page
+struct check_import {};  // a query with lines of JSON, for an import_result
+struct import_lines {};  // the same as a command
+struct freeze {
+  uint64_t is_on = 0;
+};
+
+// -- in place of a write --
+
+struct idempotent {        // with an idempotent_request
+  uint64_t window_ms = 0;  // for how long its key is remembered; the leader sets it
+};
 
 // Malformed, or of a later release. As a command it is skipped.
 struct unknown {};
@@ -78,7 +98,9 @@ using any =
     std::variant<known_messages, outputs, acknowledge, description, types, refused, pending_calls,
                  calls, responses, news, report, decision, last_decision, requirements, name_life,
                  waiting_calls, fail_calls, pause_calls, members, due_work, outcomes, failures,
-                 retry_failures, drop_failure, entity, unknown>;
+                 retry_failures, drop_failure, entity, idempotent, due_tasks, task_results, tasks,
+                 retry_tasks, fail_task, changes, summary, export_page, check_import, import_lines,
+                 freeze, unknown>;
 
 }  // namespace own_request
 

@@ -16,13 +16,13 @@ namespace troupe {
 
 struct request_result {
   raft_errc code = raft_errc::none;
-  uint64_t tag = 0;     // what `encode` returned
-  log_index index;      // of the last command, or of the state that answered
-  frames_view results;  // one for each command or query, if `code` is `none`
+  uint64_t tag = 0;            // what `encode` returned
+  log_index index;             // of the last command, or of the state that answered
+  frames_view results;         // one for each command or query, if `code` is `none`
+  bool has_no_effect = false;  // despite `outcome_unknown`, since no leader has taken it
 };
 
 struct request_kind {
-  // Null: the message is a std::string with a whole entry of `type`.
   bool (*matches)(const compat::content& message) = nullptr;
   bool is_read = false;
   // Appends the message's commands or queries to `out`. Returns a tag for request_result, or

@@ -55,6 +55,8 @@ struct schema {
   const type& root() const { return types.front(); }
   // The schema of one of its `types` alone.
   schema of_type(uint32_t index) const;
+  // The same for the last field, as of a wrapper around a message.
+  schema of_last_field() const { return of_type(root().parts.back().type); }
   // A hash of the schema without names, ranks and initial values. Equal values of types with the
   // same shape have equal digests.
   uint64_t shape() const;

@@ -94,6 +94,14 @@ constexpr auto retired_of() {
     return types<>();
 }
 
+template <class T>
+constexpr auto tasks_of() {
+  if constexpr (requires { requires is_type_list<typename T::tasks>; })
+    return typename T::tasks();
+  else
+    return types<>();
+}
+
 // Those of its `messages` that the API port serves.
 template <class T>
 constexpr auto public_messages_of() {
@@ -150,6 +158,16 @@ constexpr duration client_timeout_of() {
     return T::client_timeout;
   }
   return std::chrono::seconds(10);
+}
+
+template <class T>
+constexpr std::chrono::milliseconds idempotency_window_of() {
+  if constexpr (requires {
+                  requires std::is_pointer_v<decltype(&T::idempotency_window)>;
+                  std::chrono::milliseconds(T::idempotency_window);
+                })
+    return T::idempotency_window;
+  return std::chrono::minutes(10);
 }
 
 template <class T>

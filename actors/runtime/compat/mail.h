@@ -24,6 +24,15 @@ using context = caf::execution_unit;
 using content = caf::type_erased_tuple;
 #endif
 
+// `m` must not be empty.
+inline const content& content_of(const caf::message& m) {
+#if TROUPE_CAF_1
+  return m;
+#else
+  return m.content();
+#endif
+}
+
 // `value` may be a caf::message.
 template <class T>
 void enqueue(const caf::strong_actor_ptr& receiver, caf::strong_actor_ptr sender,

@@ -60,12 +60,6 @@ absl::Status verify_copy(storage::env& files, const std::string& path, const sna
   return copy->verify();
 }
 
-absl::Status rename_durably(storage::env& files, const std::string& from, const std::string& to) {
-  TROUPE_TRY(files.rename(from, to));
-  const auto dir = std::filesystem::path(to).parent_path().string();
-  return files.sync_dir(dir.empty() ? "." : dir);
-}
-
 class state_in_stream final : public snapshot_source {
  public:
   explicit state_in_stream(storage::snapshot_reader& from) : from_(from) {}
@@ -81,6 +75,12 @@ class state_in_stream final : public snapshot_source {
 };
 
 }  // namespace
+
+absl::Status rename_durably(storage::env& files, const std::string& from, const std::string& to) {
+  TROUPE_TRY(files.rename(from, to));
+  const auto dir = std::filesystem::path(to).parent_path().string();
+  return files.sync_dir(dir.empty() ? "." : dir);
+}
 
 absl::Status check_outside_data_dirs(const std::string& path) {
   std::error_code none;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "storage/env/env.h"
 #include "tools/ctl/common/command.h"
 
 namespace troupe::tools {
@@ -27,5 +28,7 @@ absl::StatusOr<snapshot_name> export_snapshot(session& s, const std::string& fil
 
 // All of `ctl backup FILE`.
 exit_code save_backup(session& s, const std::string& file);
+
+absl::Status rename_durably(storage::env& files, const std::string& from, const std::string& to);
 
 }  // namespace troupe::tools

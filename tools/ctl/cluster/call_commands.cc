@@ -1,7 +1,5 @@
 // Commands about the calls that a replicated actor has made to others, and that still wait, and
 // about the timers and responses of entities that keep failing.
-#include "tools/ctl/cluster/call_commands.h"
-
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -27,6 +25,18 @@ absl::Status check_has_calls(session& s) {
 template <class Request>
 std::optional<outcome> ask_actor(session& s, const Request& m) {
   return ask_until_led(s, [&] { return s.node.ask<outcome>(m, s.chosen.patience); });
+}
+
+template <class Result>
+absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
+  TROUPE_TRY(check_has_calls(s));
+  const auto answer = ask_actor(s, read{{}, only(query)});
+  if (answer && answer->code == raft_errc::not_allowed)
+    return absl::PermissionDeniedError("only an operator's certificate may do that");
+  if (!answer || answer->results.empty())
+    return absl::UnavailableError("no leader answered in time");
+  if (auto value = value_in_result<Result>(*answer->results.begin())) return *std::move(value);
+  return absl::FailedPreconditionError(unknown_request);
 }
 
 // Proposes a request whose result is a count. `listing` is the command that shows its effect.
@@ -83,7 +93,7 @@ std::string line_of_failure(const entity_failures::failure& f) {
 command_result list_failures(session& s) {
   TROUPE_TRY_LET(const auto all, read_from_actor<entity_failures>(s, {own_request::failures{}}));
   auto listed = nlohmann::json::array();
-  std::string text = all.count == 0 ? "nothing keeps failing\n" : "";
+  std::string text = all.count == 0 ? "no timer or response keeps failing\n" : "";
   for (const auto& f : all.oldest) {
     listed.push_back({{"id", f.id},
                       {"kind", f.is_timer ? "timer" : "response"},
@@ -128,16 +138,6 @@ absl::StatusOr<action> parse_drop_failure(words args) {
 }
 
 }  // namespace
-
-absl::StatusOr<std::string> result_of_query(session& s, const own_entry& query) {
-  TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, read{{}, only(query)});
-  if (answer && answer->code == raft_errc::not_allowed)
-    return absl::PermissionDeniedError("only an operator's certificate may do that");
-  if (!answer || answer->results.empty())
-    return absl::UnavailableError("no leader answered in time");
-  return std::string(*answer->results.begin());
-}
 
 std::span<const command> call_commands() {
   static constexpr command all[] = {

@@ -1,0 +1,204 @@
+"""The example shop under faults, with a payment service that fails."""
+import collections
+import contextlib
+import http.client
+import http.server
+import json
+import os
+import random
+import shutil
+import signal
+import sqlite3
+import threading
+import unittest
+import urllib.parse
+import urllib.request
+import uuid
+from concurrent import futures
+
+from testing.api import hosts
+from testing.process import ctl, nodes, programs
+
+SHOP = 'tools/examples/shop'
+STOCK = {'tea': 100_000, 'cup': 100_000, 'pot': 5}
+SEED = int(os.environ.get('TROUPE_SEED', random.randrange(1 << 30)))
+
+
+class Payments(http.server.HTTPServer):
+    """A failure comes before or after the effect, at random."""
+    request_queue_size = 256
+
+    def __init__(self, test):
+        super().__init__(('127.0.0.1', 0), PaymentHandler)
+        self.rng, self.failure_rate = random.Random(SEED), 0.2
+        self.charges, self.cancelled, self.attempts = {}, set(), collections.Counter()
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+        test.addCleanup(self.server_close)
+        test.addCleanup(self.shutdown)
+
+    def handle_error(self, request, client_address):
+        """A killed host breaks its connections."""
+
+    def take(self, key, form):
+        self.attempts[key] += 1
+        fails = self.rng.random() < self.failure_rate or form.get('card') == 'no answer'
+        if fails and self.rng.random() < 0.5:
+            return 503
+        if 'charge' in form:
+            self.cancelled.add(form['charge'])
+        elif form['card'] == 'declined':
+            return 402
+        else:
+            self.charges[key] = form['order'], int(form['cents'])
+        return 500 if fails else 200
+
+
+class PaymentHandler(http.server.BaseHTTPRequestHandler):
+    timeout = 1  # a paused host may have sent half a request
+
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers['Content-Length'])).decode()
+        self.send_response_only(self.server.take(self.headers['Idempotency-Key'],
+                                                 dict(urllib.parse.parse_qsl(body))))
+        self.send_header('Content-Length', '0')
+        self.end_headers()
+
+
+class ShopTest(unittest.TestCase):
+    def start(self, count, *flags):
+        print(f'to replay the choices: --test_env=TROUPE_SEED={SEED}')
+        self.payments, port = Payments(self), nodes.free_ports(count)
+        join = ','.join(f'127.0.0.1:{port + i}' for i in range(count))
+        self.cluster = [
+            hosts.Host(self, '', i + 1, port + i, f'--troupe.address=127.0.0.1:{port + i}',
+                       f'--troupe.join={join}', f'--troupe.expect-hosts={count}',
+                       f'--payment-url=http://127.0.0.1:{self.payments.server_port}', *flags,
+                       program=SHOP) for i in range(count)]
+        for host in self.cluster:
+            host.command.remove(f'--troupe.id={host.number}')
+            host.start()
+        for item, amount in STOCK.items():
+            self.insist(f'/stock/{item}/restock', {'count': amount})
+
+    def insist(self, path, body=None):
+        """Repeats the request at any host, with one key. Some answers are lost on purpose."""
+        key = str(uuid.uuid4())
+
+        def attempt():
+            port = random.choice(self.cluster).api_port
+            with contextlib.closing(http.client.HTTPConnection('127.0.0.1', port, 3)) as c:
+                with contextlib.suppress(OSError, http.client.HTTPException):
+                    answer = hosts.call_over(c, path, body, Idempotency_Key=key)
+                    return answer[0] not in (503, 504) and random.random() < 0.8 and answer
+            return None
+        status, result = nodes.await_until(path, attempt, 180)
+        self.assertEqual(status, 200, result)
+        return result
+
+    def keep_ordering(self, name, orders, stopped):
+        rng = random.Random(f'{SEED}{name}')
+        while not stopped.wait(0.2):
+            items = {item: rng.randint(1, 3) for item in ('tea', 'cup')}
+            items.update({'pot': 1} if rng.random() < 0.2 else {})
+            for item, count in items.items():
+                self.insist(f'/cart/{name}/add', {'item': item, 'count': count})
+            card = rng.choice(['good'] * 4 + ['declined', 'no answer'])
+            orders[self.insist(f'/cart/{name}/checkout', {'card': card})] = items
+
+    def cause_faults(self, reader, orders):
+        def await_orders():
+            goal = len(orders) + 8
+            nodes.await_until('orders', lambda: len(orders) >= goal, 180)
+        killed, paused, replaced = self.cluster
+        await_orders()
+        self.payments.failure_rate = 1
+        killed.kill()
+        reader.kill()
+        await_orders()
+        self.payments.failure_rate = 0.2
+        killed.start().await_api()
+        reader.start()
+        paused.process.send_signal(signal.SIGSTOP)
+        await_orders()
+        paused.process.send_signal(signal.SIGCONT)
+        ctl.do(killed, 'may-stop', f'127.0.0.1:{replaced.raft_port}')
+        replaced.kill()
+        shutil.rmtree(f'{replaced.directory}/data')
+        replaced.start().await_api()
+        await_orders()
+        self.payments.failure_rate = 0
+
+    def final_states(self):
+        """None while a task or call is pending."""
+        ctl.do(self.cluster[0], 'retry-tasks')
+        code, out, _ = ctl.run(self.cluster[0].raft_port, 'entities', 'export', '-')
+        states = collections.defaultdict(dict)
+        for line in map(json.loads, out.splitlines()):
+            states[line['type']][line['key']] = line['state']
+        return states if code == 0 and '"tasks"' not in out else None
+
+    def test_each_order_is_charged_once_or_not_at_all_and_the_read_model_ends_equal(self):
+        self.start(3)
+        database = f'{nodes.make_dir()}/orders.db'
+        reader = programs.Program(self, SHOP, *programs.NO_POLLING, f'--read-model={database}',
+                                  f'--follow=127.0.0.1:{self.cluster[0].raft_port}').start()
+        orders, stopped = {}, threading.Event()
+        with futures.ThreadPoolExecutor(6) as pool:
+            customers = [pool.submit(self.keep_ordering, n, orders, stopped) for n in range(6)]
+            try:
+                self.cause_faults(reader, orders)
+            finally:
+                stopped.set()
+                for customer in customers:
+                    customer.result()
+        states = nodes.await_until('the last task', self.final_states, 180)
+        statuses = collections.Counter(o['status'] for o in states['order'].values())
+        print(statuses)
+        self.assertCountEqual(states['order'], orders)
+        self.assertLessEqual(set(statuses), {'paid', 'declined', 'sold out', 'payment failed'})
+        paid = {key: orders[key] for key, o in states['order'].items() if o['status'] == 'paid'}
+        self.assertTrue(paid and max(self.payments.attempts.values()) > 1)
+        self.assertCountEqual(
+            [c for key, c in self.payments.charges.items() if key not in self.payments.cancelled],
+            [(key, 250 * sum(items.values())) for key, items in paid.items()])
+        for item, amount in STOCK.items():
+            sold = sum(items.get(item, 0) for items in paid.values())
+            self.assertEqual(states['stock'][item]['available'] + sold, amount)
+        rows = {(key, o['status'], o['cents']) for key, o in states['order'].items()}
+        with contextlib.closing(sqlite3.connect(database)) as db:
+            nodes.await_until('the read model',
+                              lambda: set(db.execute('SELECT * FROM orders')) == rows, 120)
+
+    def test_an_operator_ends_a_task_that_fails_for_ever_and_no_page_has_its_key(self):
+        pages = f'127.0.0.1:{nodes.free_ports()}'
+        self.start(1, f'--troupe.http-address={pages}', f'--read-model={nodes.make_dir()}/db')
+        host, self.payments.failure_rate = self.cluster[0], 1
+        self.insist('/cart/secret/add', {'item': 'pot'})
+        self.insist('/cart/secret/checkout', {'card': 'good'})
+
+        def is_reported():
+            ctl.do(host, 'retry-tasks')
+            return '1 task keeps failing' in ctl.run(host.raft_port, 'health')[1]
+        nodes.await_until('the failing task', is_reported, 120)
+        task, = json.loads(ctl.do(host, '--json', 'tasks'))['tasks']
+        self.assertEqual((task['name'], task['key']), ('order/task/cancel_charge', 'secret-1'))
+        self.assertIn(task['id'], ctl.do(host, 'entity', 'order', 'secret-1'))
+        for path in ('cluster', 'metrics'):
+            with urllib.request.urlopen(f'http://{pages}/{path}') as response:
+                page = response.read().decode()
+            self.assertNotIn('secret', page)
+        for line in ('entities{type="stock"} 3', 'entity_tasks{type="order"} 1',
+                     'entity_request_errors_total{type="cart",message="add"} 0',
+                     'entity_handler_errors_total{type="order",message="task/charge"} 3'):
+            self.assertIn(f'troupe_{line}\n', page)
+        self.assertRegex(page, r'request_seconds_count{type="cart",message="add"} [1-9]')
+        ctl.do(host, 'fail-task', task['id'])
+        self.assertEqual(ctl.do(host, 'tasks'), 'no task is pending\n')
+        ctl.do(host, 'health')
+        self.assertEqual(self.insist('/stock/pot/view'), STOCK['pot'])
+        host.process.terminate()
+        self.assertEqual(host.end(), 0)
+
+
+if __name__ == '__main__':
+    unittest.main()

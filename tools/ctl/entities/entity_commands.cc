@@ -1,0 +1,167 @@
+// Commands for entities and their tasks, which find the shards themselves.
+#include <algorithm>
+#include <numeric>
+
+#include "absl/strings/str_cat.h"
+#include "actors/runtime/compat/errors.h"
+#include "tools/ctl/entities/entity_files.h"
+
+namespace troupe::tools {
+namespace {
+
+action at_shards(std::function<command_result(shard_set&, const choices&)> run) {
+  return [run = std::move(run)](session& s) -> command_result {
+    TROUPE_TRY_LET(auto shards, shard_set::of(s));
+    auto end = run(shards, s.chosen);
+    if (!absl::IsDeadlineExceeded(end.status())) return end;
+    return say(unknown, absl::StrCat(end.status().message(), "; repeat the command"));
+  };
+}
+
+template <auto run>
+absl::StatusOr<action> just_at_shards(words /*args*/) {
+  return at_shards(run);
+}
+
+command_result show_entity(const std::string& type, const std::string& key, shard_set& shards,
+                           const choices& chosen) {
+  TROUPE_TRY_LET(const auto text, shards.ask<std::string>(shards.shard_of(key),
+                                                          {own_request::entity{},
+                                                           codec::encode(std::pair(type, key))}));
+  const auto report = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (report.is_discarded()) return say(refused, "the shard has answered with no valid JSON");
+  return print_result(chosen, report.dump(chosen.json ? -1 : 2) + "\n");
+}
+
+absl::StatusOr<action> parse_entity(words args) {
+  if (const auto why = entity_detail::check_key(args[1]))
+    return absl::InvalidArgumentError(compat::to_plain(why).text);
+  return at_shards(std::bind_front(show_entity, args[0], args[1]));
+}
+
+command_result count_entities(shard_set& shards, const choices& chosen) {
+  TROUPE_TRY_LET(const auto all, shards.summaries());
+  std::map<std::string, uint64_t> counts;
+  for (const auto& summary : all)
+    for (const auto& [type, count] : summary.counts) counts[type] += count;
+  const auto frozen = std::ranges::count_if(all, &entity_detail::shard_summary::is_frozen);
+  std::string text =
+      frozen == 0 ? "" : absl::StrCat(frozen, " of ", all.size(), " shards are frozen\n");
+  for (const auto& [type, count] : counts)
+    absl::StrAppend(&text, for_terminal(type), ": ", count, "\n");
+  return print_result(chosen,
+                      {{"types", counts}, {"shards", all.size()}, {"frozen_shards", frozen}}, text);
+}
+
+// One look could miss a call that moves from shard to shard, so two must find the same.
+command_result freeze_entities(shard_set& shards, const choices& chosen) {
+  TROUPE_TRY(shards.set_frozen(true));
+  const auto deadline = std::chrono::steady_clock::now() + chosen.patience;
+  for (std::string before; std::chrono::steady_clock::now() < deadline;) {
+    TROUPE_TRY_LET(const auto all, shards.summaries());
+    const bool is_same = std::exchange(before, codec::encode(all)) == codec::encode(all);
+    if (is_same && std::ranges::all_of(all, [](const auto& s) { return s.calls == 0; }))
+      return print_result(chosen, {{"frozen", true}}, "frozen until `entities thaw`\n");
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  return say(degraded, "the entities are frozen, but calls are still under way; see `calls`");
+}
+
+command_result thaw_entities(shard_set& shards, const choices& chosen) {
+  TROUPE_TRY(shards.set_frozen(false));
+  return print_result(chosen, {{"frozen", false}}, "the entities take writes\n");
+}
+
+absl::StatusOr<action> parse_entities(words args) {
+  if (args.empty()) return at_shards(count_entities);
+  const auto is = [&](const char* verb, size_t count) {
+    return args[0] == verb && args.size() == count;
+  };
+  if (is("list", 1) || is("list", 2))
+    return at_shards(std::bind_front(list_entity_keys, args.size() == 2 ? args[1] : ""));
+  if (is("export", 2)) return at_shards(std::bind_front(export_entities, args[1]));
+  if (is("import", 2) && args[1] == "-")
+    return absl::InvalidArgumentError("the file is read twice, so it cannot be stdin");
+  if (is("import", 2)) return at_shards(std::bind_front(import_entities, args[1]));
+  if (is("freeze", 1)) return at_shards(freeze_entities);
+  if (is("thaw", 1)) return at_shards(thaw_entities);
+  return absl::InvalidArgumentError(
+      "use: entities [list [TYPE] | export FILE | import FILE | freeze | thaw]");
+}
+
+// -- tasks ----------------------------------------------------------------------------------------
+
+exit_code note_left_out(const absl::Status& error) {
+  return error.ok() ? done
+                    : say(degraded, absl::StrCat("some shards are left out: ", error.message()));
+}
+
+command_result list_tasks(shard_set& shards, const choices& chosen) {
+  const auto [all, error] = shards.ask_all<entity_detail::task_list>({own_request::tasks{}});
+  auto listed = nlohmann::json::array();
+  uint64_t count = 0;
+  std::string text;
+  for (const auto& of_shard : all) {
+    count += of_shard.count;
+    for (const auto& t : of_shard.oldest) {
+      listed.push_back({{"id", t.id},
+                        {"name", t.name},
+                        {"key", t.key},
+                        {"failed_attempts", t.failed_attempts},
+                        {"error", t.error}});
+      absl::StrAppend(&text, for_terminal(t.id), " ", for_terminal(t.name), " '",
+                      for_terminal(t.key), "'");
+      if (t.failed_attempts != 0)
+        absl::StrAppend(&text, ": attempt ", t.failed_attempts,
+                        " has failed: ", for_terminal(t.error));
+      text += '\n';
+    }
+  }
+  if (count > listed.size()) absl::StrAppend(&text, "and ", count - listed.size(), " more\n");
+  if (count == 0) TROUPE_TRY(error);
+  print_result(chosen, {{"count", count}, {"tasks", listed}},
+               count == 0 ? "no task is pending\n" : text);
+  return note_left_out(error);
+}
+
+command_result retry_tasks(shard_set& shards, const choices& chosen) {
+  const auto [all, error] = shards.ask_all<uint64_t>({own_request::retry_tasks{}});
+  const auto count = std::reduce(all.begin(), all.end());
+  if (count == 0) TROUPE_TRY(error);
+  print_result(chosen, {{"retried", count}},
+               absl::StrCat(count, " due again; `tasks` shows those that still fail\n"));
+  return note_left_out(error);
+}
+
+command_result fail_task(const std::string& id, shard_set& shards, const choices& chosen) {
+  absl::Status unasked;
+  for (size_t shard = 0; shard < shards.size(); ++shard) {
+    const auto found = shards.ask<uint64_t>(shard, {own_request::fail_task{}, id});
+    if (found.value_or(0) != 0)
+      return print_result(chosen, {{"failed", 1}}, "the task has got an error as its response\n");
+    unasked.Update(found.status());
+  }
+  TROUPE_TRY(unasked);
+  return say(refused, "no pending task has the id " + for_terminal(id));
+}
+
+absl::StatusOr<action> parse_fail_task(words args) {
+  return at_shards(std::bind_front(fail_task, args[0]));
+}
+
+}  // namespace
+
+std::span<const command> entity_commands() {
+  static constexpr command all[] = {
+      {"entity TYPE KEY", parse_entity,
+       "prints an entity's state, timers, calls and tasks as JSON"},
+      {"entities [WORD]...", parse_entities,
+       "counts them; or list [TYPE], export FILE, import FILE, freeze, thaw"},
+      {"tasks", just_at_shards<list_tasks>, "lists the entities' pending tasks"},
+      {"retry-tasks", just_at_shards<retry_tasks>, "ends their backoffs"},
+      {"fail-task TASK", parse_fail_task, "answers the task with that id with an error"},
+  };
+  return all;
+}
+
+}  // namespace troupe::tools

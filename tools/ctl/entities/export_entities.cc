@@ -1,0 +1,107 @@
+#include <algorithm>
+
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "tools/ctl/backup/backup.h"
+#include "tools/ctl/common/progress.h"
+#include "tools/ctl/entities/entity_files.h"
+
+namespace troupe::tools {
+namespace {
+
+using shard_summaries = std::vector<entity_detail::shard_summary>;
+using line_sink = std::function<absl::Status(const std::string& lines)>;
+
+absl::Status read_pages(shard_set& shards, size_t shard, entity_detail::export_query query,
+                        const line_sink& sink) {
+  for (;;) {
+    TROUPE_TRY_LET(auto page, shards.ask<entity_detail::exported_page>(
+                                  shard, {own_request::export_page{}, codec::encode(query)}));
+    if (page.lines.empty()) return absl::OkStatus();
+    TROUPE_TRY(sink(page.lines));
+    query.after = std::move(page.last_key);
+  }
+}
+
+absl::Status print_lines(const std::string& lines) {
+  print(lines);
+  return absl::OkStatus();
+}
+
+// Returns the number of entities.
+absl::StatusOr<uint64_t> export_to(shard_set& shards, const shard_summaries& all,
+                                   const line_sink& sink) {
+  uint64_t expected = 0, count = 0, bytes = 0;
+  for (const auto& summary : all)
+    for (const auto& [type, n] : summary.counts) expected += n;
+  progress shown("exports", progress::in_logs::lines);
+  const auto pass_on = [&](const std::string& lines) {
+    count += std::ranges::count(lines, '\n');
+    bytes += lines.size();
+    shown.show(bytes, bytes / count * expected);
+    return sink(lines);
+  };
+  for (size_t shard = 0; shard < all.size(); ++shard)
+    for (const auto& [type, n] : all[shard].counts)
+      TROUPE_TRY(read_pages(shards, shard, {type}, pass_on));
+  return count;
+}
+
+// The file gets its name only when it is complete.
+absl::StatusOr<uint64_t> export_to_file(shard_set& shards, const shard_summaries& all,
+                                        const std::string& file) {
+  const auto files = storage::make_posix_env(storage::sync_mode::always);
+  const auto part = file + ".part";
+  files->remove(part).IgnoreError();  // of an earlier try
+  TROUPE_TRY_LET(const auto to, files->open(part, storage::open_mode::create));
+  absl::Cleanup discard = [&] { files->remove(part).IgnoreError(); };
+  uint64_t size = 0;
+  const auto append = [&](const std::string& lines) {
+    return to->write(std::exchange(size, size + lines.size()), lines);
+  };
+  TROUPE_TRY_LET(const auto count, export_to(shards, all, append));
+  TROUPE_TRY(to->sync());
+  TROUPE_TRY(rename_durably(*files, part, file));
+  std::move(discard).Cancel();
+  return count;
+}
+
+// Empty if the export has all that the cluster had at one moment.
+std::string why_inexact(const shard_summaries& before, const shard_summaries& after) {
+  for (size_t i = 0; i < before.size(); ++i) {
+    if (before[i].changes != after[i].changes || before[i].calls != 0)
+      return "entities have changed meanwhile, or calls were under way; run `entities freeze` "
+             "first";
+    if (before[i].responses != 0) return "it lacks responses whose handlers fail; see `failures`";
+  }
+  return "";
+}
+
+}  // namespace
+
+command_result list_entity_keys(const std::string& type, shard_set& shards,
+                                const choices& /*chosen*/) {
+  TROUPE_TRY_LET(auto all, shards.summaries());
+  for (size_t shard = 0; shard < all.size(); ++shard) {
+    if (!type.empty()) all[shard].counts = {{type, 0}};
+    for (const auto& [name, n] : all[shard].counts)
+      TROUPE_TRY(read_pages(shards, shard, {.type = name, .has_only_keys = true}, print_lines));
+  }
+  return done;
+}
+
+command_result export_entities(const std::string& file, shard_set& shards, const choices& chosen) {
+  const bool prints = file == "-";
+  if (!prints) TROUPE_TRY(check_backup_file(file));
+  TROUPE_TRY_LET(const auto before, shards.summaries());
+  TROUPE_TRY_LET(const auto count, prints ? export_to(shards, before, print_lines)
+                                          : export_to_file(shards, before, file));
+  const auto after = shards.summaries();
+  const auto why = after.ok() ? why_inexact(before, *after) : std::string(after.status().message());
+  if (!prints)
+    print_result(chosen, {{"entities", count}, {"exact", why.empty()}},
+                 absl::StrCat("entities exported: ", count, "\n"));
+  return why.empty() ? done : say(degraded, "the export is no exact copy: " + why);
+}
+
+}  // namespace troupe::tools

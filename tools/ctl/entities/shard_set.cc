@@ -1,0 +1,77 @@
+#include "tools/ctl/entities/shard_set.h"
+
+#include <algorithm>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "actors/runtime/compat/errors.h"
+
+namespace troupe::tools {
+namespace {
+
+// Of the requests for shards, only the commands need a leader's approval.
+bool is_shard_command(const own_entry& request) {
+  return request.needed_version() != cluster_version::none;
+}
+
+}  // namespace
+
+std::string for_terminal(absl::string_view text) {
+  return absl::StrReplaceAll(absl::CHexEscape(text), {{"\\\"", "\""}, {"\\'", "'"}});
+}
+
+absl::StatusOr<shard_set> shard_set::of(session& s) {
+  TROUPE_TRY_LET(auto found, survey_hosts(s));
+  size_t count = 0;
+  for (const auto& [name, group] : found.groups)
+    count = std::max(count,
+                     entity_detail::shards_of_kind(group.newest().value_or(proto::Group()).kind()));
+  if (count == 0) return absl::FailedPreconditionError("these hosts have no entities");
+  return shard_set(s, std::move(found), count);
+}
+
+std::optional<outcome> shard_set::attempt(size_t shard, const own_entry& request) {
+  const auto& name = entity_detail::group_of_shard(shard);
+  auto& at = sessions_[shard];
+  if (!at && found_.groups.contains(name))
+    if (auto opened = session_at(*first_, found_, name); opened.ok())
+      at.emplace(*std::move(opened));
+  if (!at) return std::nullopt;
+  const auto timeout = at->chosen.patience;
+  return ask_until_led(*at, [&] {
+    return is_shard_command(request) ? at->node.ask<outcome>(propose{{}, only(request)}, timeout)
+                                     : at->node.ask<outcome>(read{{}, only(request)}, timeout);
+  });
+}
+
+absl::StatusOr<std::string> shard_set::result_of(size_t shard, const own_entry& request) {
+  constexpr int max_attempts = 3;
+  const auto& name = entity_detail::group_of_shard(shard);
+  const auto has_leader = [&] {
+    return found_.groups.contains(name) && found_.groups.at(name).leader();
+  };
+  auto code = raft_errc::outcome_unknown;
+  for (int i = 0; i < max_attempts && (has_leader() || !has_waited_); ++i) {
+    const auto answer = attempt(shard, request);
+    if (answer) code = answer->code;
+    has_waited_ |= answer && code == raft_errc::not_leader;
+    if (code == raft_errc::not_allowed)
+      return absl::PermissionDeniedError("only an operator's certificate may do that");
+    if (answer && !answer->results.empty()) {
+      std::string result(*answer->results.begin());
+      if (i > 0) has_waited_ = false;  // that outage is over
+      // These are the answers of an older release to an unknown command and query.
+      const bool is_unknown = result.empty() || result == error_result({});
+      if (is_unknown || result.starts_with(value_follows)) return result;
+      return absl::FailedPreconditionError(for_terminal(compat::to_plain(error_in(result)).text));
+    }
+    sessions_[shard].reset();
+    if (auto again = survey_hosts(*first_); again.ok()) found_ = *std::move(again);
+  }
+  const auto why = name + (has_leader() ? " gives no result: " + std::string(to_string(code))
+                                        : " has no leader");
+  return is_shard_command(request) ? absl::DeadlineExceededError(why) : absl::UnavailableError(why);
+}
+
+}  // namespace troupe::tools

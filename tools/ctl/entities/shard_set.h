@@ -1,0 +1,72 @@
+// The shards of the hosts that ctl is connected to. It follows each one through failovers and
+// moves.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/replicated/entities/keys.h"
+#include "actors/replicated/entities/shard_requests.h"
+#include "actors/replicated/types/own_request.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/groups/host_commands.h"
+
+namespace troupe::tools {
+
+// Escapes all but printable ASCII in what users wrote.
+std::string for_terminal(absl::string_view text);
+
+class shard_set {
+ public:
+  // `s` must outlive the result.
+  static absl::StatusOr<shard_set> of(session& s);
+
+  size_t size() const { return sessions_.size(); }
+  size_t shard_of(const std::string& key) const { return entity_detail::shard_of(key, size()); }
+
+  // It repeats a request that gets no answer, so a command must be idempotent. kDeadlineExceeded: a
+  // command may have taken effect.
+  template <class Result>
+  absl::StatusOr<Result> ask(size_t shard, const own_entry& request) {
+    TROUPE_TRY_LET(const auto result, result_of(shard, request));
+    if (auto value = value_in_result<Result>(result)) return *std::move(value);
+    return absl::FailedPreconditionError(unknown_request);
+  }
+  // A shard that fails has an empty result, and does not keep the others from being asked.
+  template <class Result>
+  std::pair<std::vector<Result>, absl::Status> ask_all(const own_entry& request) {
+    std::vector<Result> all;
+    absl::Status first_error;
+    while (all.size() < size()) {
+      auto one = ask<Result>(all.size(), request);
+      first_error.Update(one.status());
+      all.push_back(std::move(one).value_or(Result()));
+    }
+    return {std::move(all), first_error};
+  }
+
+  absl::StatusOr<std::vector<entity_detail::shard_summary>> summaries() {
+    auto [all, error] = ask_all<entity_detail::shard_summary>({own_request::summary{}});
+    TROUPE_TRY(error);
+    return std::move(all);
+  }
+  absl::Status set_frozen(bool is_on) {
+    return ask_all<uint64_t>({own_request::freeze{is_on ? 1U : 0U}}).second;
+  }
+
+ private:
+  shard_set(session& s, all_groups found, size_t count)
+      : first_(&s), found_(std::move(found)), sessions_(count) {}
+
+  absl::StatusOr<std::string> result_of(size_t shard, const own_entry& request);
+  std::optional<outcome> attempt(size_t shard, const own_entry& request);
+
+  session* first_;
+  all_groups found_;
+  std::vector<std::optional<session>> sessions_;
+  bool has_waited_ =
+      false;  // for an election; only the first shard without a leader gets that time
+};
+
+}  // namespace troupe::tools

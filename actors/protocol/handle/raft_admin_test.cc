@@ -27,6 +27,22 @@ TEST_F(raft_test, a_cluster_grows_and_shrinks_by_order_of_any_node) {
   EXPECT_EQ(nodes_[0].voter_ids(), (std::set{node_id(1), node_id(2)}));
 }
 
+TEST_F(virtual_raft_test, the_leader_shows_a_change_of_the_members_before_it_reports_success) {
+  start_led(1, members_of({1}));
+  auto changed = nodes_[0].order(voters(kind::add_nodes, {2}));
+  const auto is_not_server = [&](caf::resumable* job) {
+    return dynamic_cast<caf::abstract_actor*>(job) !=
+           caf::actor_cast<caf::abstract_actor*>(nodes_[0].server());
+  };
+  while (changed.wait_for(duration::zero()) != std::future_status::ready) {
+    ASSERT_TRUE(time_.has_job());
+    std::ranges::partition(time_.jobs(), is_not_server);
+    time_.run_once();
+  }
+  EXPECT_EQ(changed.get().code, raft_errc::none);
+  EXPECT_EQ(nodes_[0].learner_ids(), std::set{node_id(2)});
+}
+
 TEST_F(raft_test, the_leadership_goes_where_it_is_ordered) {
   start_cluster(3, members_of({1, 2, 3}));
   auto& next = a_follower();

@@ -109,6 +109,20 @@ caf::result<outcome> request_router::read_at_follower(const read& m) {
   return caf::delegated<outcome>{};
 }
 
+// The reply to a change of the members passes the server's mailbox, behind the leader's `adopt`. So
+// the board has the new membership when the caller hears of it.
+caf::result<admin_reply> request_router::to_own_leader(const admin_request& m) {
+  if (!std::holds_alternative<change_members>(m.command) &&
+      !std::holds_alternative<abort_change>(m.command))
+    return self_->delegate(leader_.actor(), m);
+  const auto to = route::of_current(
+      self_, admin_reply{raft_errc::outcome_unknown, {}, {}, "the leader stepped down"});
+  self_->request(leader_.actor(), caf::infinite, m)
+      .then([this, to](admin_reply& reply) { to.deliver(self_, std::move(reply)); },
+            [this, to](caf::error& e) { to.deliver(self_, std::move(e)); });
+  return caf::delegated<admin_reply>{};
+}
+
 caf::result<admin_reply> request_router::to_node(const admin_request& m, node_id to) {
   const auto peer = peers_.find(to);
   if (!peer || m.hops >= max_hops) return admin_reply{raft_errc::not_leader, to};

@@ -30,6 +30,7 @@ class request_router : server_part {
   caf::result<outcome> read_at_follower(const read& m);
 
   caf::result<admin_reply> to_node(const admin_request& m, node_id to);
+  caf::result<admin_reply> to_own_leader(const admin_request& m);
   // Refuses the request if `to` is no member.
   caf::result<admin_reply> to_member(const admin_request& m, node_id to);
 

@@ -165,8 +165,7 @@ caf::result<admin_reply> server::on_admin(const admin_request& m) {
     return p->who == node().id ? compactor_.on_purge_order(p->upto) : router_.to_member(m, p->who);
   if (const auto* r = std::get_if<rebuild>(&m.command))
     return r->who == node().id ? state_repairer_.on_rebuild_order() : router_.to_member(m, r->who);
-  if (leader_) return self_->delegate(leader_.actor(), m);
-  return router_.to_node(m, known_leader());
+  return leader_ ? router_.to_own_leader(m) : router_.to_node(m, known_leader());
 }
 
 caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {

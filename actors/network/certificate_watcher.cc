@@ -31,10 +31,10 @@ class certificate_watcher {
  public:
   static constexpr const char* actor_name = "certificate_watcher";
   using handle = watcher_actor;
-  using options = std::weak_ptr<tls_settings>;
+  using options = std::function<bool()>;
 
-  certificate_watcher(handle::pointer self, options settings)
-      : self_(self), settings_(std::move(settings)) {
+  certificate_watcher(handle::pointer self, options refresh)
+      : self_(self), refresh_(std::move(refresh)) {
     const std::lock_guard lock(all_.mutex);
     all_.running.insert(self_->address());
   }
@@ -56,26 +56,32 @@ class certificate_watcher {
 
  private:
   void refresh() {
-    const auto settings = settings_.lock();
-    if (!settings) return self_->quit();
     try {
-      settings->refresh_or_warn();
+      if (!refresh_()) self_->quit();
     } catch (const std::exception& e) {
-      TROUPE_EVENT(warn) << "the old certificate stays in use: " << e.what();
+      TROUPE_EVENT(warn) << "the old credentials stay in use: " << e.what();
     }
   }
 
   all_watchers& all_ = all_watchers::instance();
   handle::pointer self_;
-  std::weak_ptr<tls_settings> settings_;
+  options refresh_;
 };
 
 }  // namespace
 
-void spawn_certificate_watcher(caf::actor_system& system, std::weak_ptr<tls_settings> settings) {
+void spawn_credential_watcher(caf::actor_system& system, std::function<bool()> refresh) {
   const auto watcher =
-      spawn_at<certificate_watcher>(system, {.pool = pool_of(system, 1)}, std::move(settings));
+      spawn_at<certificate_watcher>(system, {.pool = pool_of(system, 1)}, std::move(refresh));
   lifetime::stop_at_exit(caf::actor_cast<caf::actor>(watcher));
+}
+
+void spawn_certificate_watcher(caf::actor_system& system, std::weak_ptr<tls_settings> settings) {
+  spawn_credential_watcher(system, [weak = std::move(settings)] {
+    const auto watched = weak.lock();
+    if (watched) watched->refresh_or_warn();
+    return watched != nullptr;
+  });
 }
 
 // The lock keeps each watcher, and with it its system, from ending meanwhile.

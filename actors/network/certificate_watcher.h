@@ -1,6 +1,7 @@
-// Reloads TLS files that have changed.
+// Reloads certificates and other credentials whose files have changed.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "actors/network/tls/tls.h"
@@ -8,8 +9,10 @@
 
 namespace troupe {
 
-// Spawns an actor that refreshes `settings` every second, until they or the system are destroyed.
+// Spawns an actor that calls `refresh` every second, until that returns false or the system ends.
 // It has its own thread, because the disk may hang.
+void spawn_credential_watcher(caf::actor_system& system, std::function<bool()> refresh);
+// Refreshes `settings` in that way until they are destroyed.
 void spawn_certificate_watcher(caf::actor_system& system, std::weak_ptr<tls_settings> settings);
 
 // Makes all these actors of the process look at their files now. It does not wait for them.

@@ -142,6 +142,8 @@ std::optional<std::string> idempotency_table::answer_to(const record& write,
   const auto& [type, schema] = content_->layouts[earlier->layout];
   if (earlier->fingerprint != write.fingerprint || type != write.type) return reused_key_result();
   if (earlier->result.empty()) return lost_result_of_key("its result was too large to keep");
+  if (const auto* now = own.find(type); now != nullptr && now->result == schema)
+    return std::string(earlier->result);
   return translator(codec::encode(used_types{{type, {schema}}}), own, translator::part::result)
       .convert_result(type, earlier->result)
       .value_or(lost_result_of_key("this release cannot read its result"));

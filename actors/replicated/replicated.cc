@@ -16,7 +16,6 @@
 #include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
-#include "actors/replicated/sessions/idempotent_message.h"
 #include "actors/replicated/typed_front.h"
 #include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
@@ -94,7 +93,7 @@ absl::Status serve_api(raft node, const actor_description& what, duration timeou
 
 absl::StatusOr<raft> start_member_with_api(caf::actor_system& system, const actor_description& what,
                                            member_options options, std::shared_ptr<machine> m) {
-  TROUPE_TRY_LET(const auto port, api_port::open(options));
+  TROUPE_TRY_LET(const auto port, api_port::open(system, options));
   options.api = {};  // start_member refuses it, since it knows no types
   TROUPE_TRY_LET(auto node, start_member(system, options, std::move(m)));
   auto served = port ? serve_api(node, what, options.request_timeout, *port) : absl::OkStatus();
@@ -233,10 +232,6 @@ absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mo
   o.session = 0;
   o.reads = mode;
   return front::start(handle.home_system(), std::move(o));
-}
-
-caf::actor with_idempotency_key(const caf::actor& handle, std::string key) {
-  return add_idempotency_key(handle, std::move(key));
 }
 
 std::optional<raft> node_of(const caf::actor& handle) {

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
+#include "actors/operations/api/api_operation.h"
 #include "actors/replicated/effects/client_agent.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/replicated/types/value_hash.h"
@@ -59,8 +60,7 @@ class typed_bundles final : public bundle_wrapper {
 
   std::optional<std::string> with_key(std::string_view command, const std::string& key) override {
     const auto entry = parse_entry(command);
-    if (!entry || key.empty() || key.size() > idempotent_request::max_key_bytes)
-      return std::nullopt;
+    if (!entry || key.empty() || key.size() > max_idempotency_key_bytes) return std::nullopt;
     auto& schema = schemas_[entry->id];
     if (!schema) schema = codec::schema::parse(own_.messages.at(entry->id).schema);
     const auto fingerprint =

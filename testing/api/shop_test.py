@@ -5,6 +5,7 @@ import http.client
 import http.server
 import json
 import os
+import pathlib
 import random
 import shutil
 import signal
@@ -42,7 +43,7 @@ class Payments(http.server.HTTPServer):
     def take(self, key, form):
         self.attempts[key] += 1
         fails = self.rng.random() < self.failure_rate or form.get('card') == 'no answer'
-        if fails and self.rng.random() < 0.5:
+        if fails and form.get('card') != 'no answer' and self.rng.random() < 0.5:
             return 503
         if 'charge' in form:
             self.cancelled.add(form['charge'])
@@ -99,10 +100,10 @@ class ShopTest(unittest.TestCase):
         rng = random.Random(f'{SEED}{name}')
         while not stopped.wait(0.2):
             items = {item: rng.randint(1, 3) for item in ('tea', 'cup')}
-            items.update({'pot': 1} if rng.random() < 0.2 else {})
+            items.update({'pot': 1} if orders and rng.random() < 0.2 else {})
             for item, count in items.items():
                 self.insist(f'/cart/{name}/add', {'item': item, 'count': count})
-            card = rng.choice(['good'] * 4 + ['declined', 'no answer'])
+            card = rng.choice(['good'] * 4 + ['declined', 'no answer']) if orders else 'no answer'
             orders[self.insist(f'/cart/{name}/checkout', {'card': card})] = items
 
     def cause_faults(self, reader, orders):
@@ -127,6 +128,8 @@ class ShopTest(unittest.TestCase):
         replaced.start().await_api()
         await_orders()
         self.payments.failure_rate = 0
+        nodes.await_until('the replicas of the new host', lambda: ctl.run(
+            killed.raft_port, 'may-stop', f'127.0.0.1:{killed.raft_port}')[0] == 0, 180)
 
     def final_states(self):
         """None while a task or call is pending."""
@@ -158,6 +161,7 @@ class ShopTest(unittest.TestCase):
         self.assertLessEqual(set(statuses), {'paid', 'declined', 'sold out', 'payment failed'})
         paid = {key: orders[key] for key, o in states['order'].items() if o['status'] == 'paid'}
         self.assertTrue(paid and max(self.payments.attempts.values()) > 1)
+        self.assertTrue(self.payments.cancelled & self.payments.charges.keys())
         self.assertCountEqual(
             [c for key, c in self.payments.charges.items() if key not in self.payments.cancelled],
             [(key, 250 * sum(items.values())) for key, items in paid.items()])
@@ -186,7 +190,7 @@ class ShopTest(unittest.TestCase):
         for path in ('cluster', 'metrics'):
             with urllib.request.urlopen(f'http://{pages}/{path}') as response:
                 page = response.read().decode()
-            self.assertNotIn('secret', page)
+            self.assertNotRegex(page, 'secret|HTTP status')
         for line in ('entities{type="stock"} 3', 'entity_tasks{type="order"} 1',
                      'entity_request_errors_total{type="cart",message="add"} 0',
                      'entity_handler_errors_total{type="order",message="task/charge"} 3'):
@@ -198,6 +202,40 @@ class ShopTest(unittest.TestCase):
         self.assertEqual(self.insist('/stock/pot/view'), STOCK['pot'])
         host.process.terminate()
         self.assertEqual(host.end(), 0)
+
+    def test_the_feed_and_the_commands_for_tasks_serve_the_shards_that_are_left(self):
+        self.start(1)
+        host, self.payments.failure_rate = self.cluster[0], 1
+        self.insist('/cart/ann/add', {'item': 'pot'})
+        self.insist('/cart/ann/checkout', {'card': 'good'})
+        nodes.await_until('the compensation', lambda: ctl.do(host, 'retry-tasks')
+                          and 'cancel_charge' in ctl.do(host, 'tasks'), 120)
+        own = json.loads(ctl.do(host, 'entity', 'order', 'ann-1'))['shard']
+        lost = 'entities-2' if own == 'entities-1' else 'entities-1'
+        ctl.do(host, '--yes', 'remove-group', lost)
+        host.process.terminate()
+        self.assertEqual(host.end(), 0)
+        database = f'{nodes.make_dir()}/orders.db'
+        host.command.append(f'--read-model={database}')
+        host.start()
+        self.insist('/order/ann-1/view')
+
+        def has_order():
+            with contextlib.closing(sqlite3.connect(f'file:{database}?mode=ro', uri=True)) as db:
+                return list(db.execute('SELECT key FROM orders')) == [('ann-1',)]
+        log = pathlib.Path(host.directory, 'log')
+        nodes.await_until('the problem', lambda: b'model is incomplete' in log.read_bytes(), 120)
+        nodes.await_until('the read model', has_order, 120)
+
+        def run(*words):
+            return ctl.run(host.raft_port, *words, timeout=5)
+        code, out, said = run('--json', 'tasks')
+        self.assertEqual((code, lost in said), (ctl.DEGRADED, True), said)
+        task, = json.loads(out)['tasks']
+        self.assertIn(lost, run('retry-tasks')[2])
+        self.assertEqual(run('fail-task', task['id'])[0], 0)
+        code, _, said = run('fail-task', task['id'])
+        self.assertTrue(code != 0 and lost in said, 'the lost shard may have that task')
 
 
 if __name__ == '__main__':

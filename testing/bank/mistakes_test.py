@@ -46,6 +46,11 @@ class Cluster(unittest.TestCase):
         return nodes.await_until(pattern, lambda: [
             m for m in self.members if re.search(pattern, log_of(m))], 90)
 
+    def assert_no_page_has_the_key(self):
+        for member in filter(runs, self.members):
+            for path in '/cluster', '/status', '/healthz', '/readyz', '/may-stop', '/metrics':
+                self.assertNotRegex(str(pages.get(member.raft_port + 3, path)), r'\bann\b', path)
+
     def assert_one_node_hangs(self, request, named):
         first = self.found(3)
         first.tell(request)
@@ -55,6 +60,7 @@ class Cluster(unittest.TestCase):
         nodes.await_until('/healthz', lambda: pages.get(hung.raft_port + 3, '/healthz')[0] == 503)
         self.assertEqual([m.ask('add ann') for m in self.members], ['1', '2', '3'])
         self.assertIn('hangs in', ctl.run(first.raft_port, 'health', timeout=30)[1])
+        self.assert_no_page_has_the_key()
         self.assertEqual(hung.end(), 1)
 
     def await_one_crash(self, named):
@@ -137,6 +143,7 @@ class EntitiesTest(Cluster):
         timer, = json.loads(ctl.do(other, 'entity', 'account', 'ann'))['timers']['first']
         self.assertEqual((timer['due_ms'], timer['message']['bug']), (None, 'abort'))
         self.assertIn(REFUSED, timer['error'])
+        self.assert_no_page_has_the_key()
         for member in self.members:
             member.kill()
             self.start(member, 'MENDED=1')

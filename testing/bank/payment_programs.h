@@ -1,6 +1,7 @@
 // The programs of payments.h: four releases of an account.
 #pragma once
 
+#include <functional>
 #include <random>
 #include <stdexcept>
 #include <string>
@@ -59,6 +60,9 @@ struct approve {
   uint64_t nonce = 0;
   friend auto inspect(auto& f, approve& t) { return TROUPE_FIELDS(f, t.to, t.cents, t.nonce); }
 };
+// Lets the simulation compare each response with what the worker has done.
+inline thread_local std::function<void(const approve&, bool has_result)> on_approval;
+
 struct balance {
   friend auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
 };
@@ -109,6 +113,7 @@ struct account {
     if (!r.result && !r.is_result_lost) cents += r.request.cents;
   }
   static void on(const troupe::response<approve, int64_t>& r, effects& fx) {
+    if (on_approval) on_approval(r.request, r.result.has_value());
     on(Timer{r.request.to, r.result.value_or(r.request.cents)}, fx);
   }
   int64_t on(const balance& /*m*/) const { return cents; }

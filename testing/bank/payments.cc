@@ -23,6 +23,9 @@ using entity_detail::shard_description;
 class payers final : public actor_guests {
  public:
   payers() : actor_guests(shard_description<payments::first_release>()) {}
+  payers(const payers&) = delete;
+  payers& operator=(const payers&) = delete;
+  ~payers() override { payments::on_approval = nullptr; }
 
   void adapt(scenario& plan, dice chance) override {
     adapt_to_two_groups(plan, chance);
@@ -67,12 +70,18 @@ class payers final : public actor_guests {
         return caf::delegated<int64_t>();
       }};
     }));
+    const auto max_attempts = where().chance.below(4);
+    payments::on_approval = [=, this](const payments::approve& t, bool has_result) {
+      if (has_result && !approved_.contains(t.nonce)) complain("a task has a result of no worker");
+      if (!has_result && (max_attempts == 0 || attempts_[t.nonce] < max_attempts))
+        complain("a task has failed before its last attempt");
+    };
     using std::chrono::milliseconds;
     workers_->add(entity_detail::task_worker::of<payments::approve>(
         worker, {.timeout = milliseconds(200),
                  .first_backoff = milliseconds(20),
                  .longest_backoff = milliseconds(100),
-                 .max_attempts = where().chance.below(4),
+                 .max_attempts = max_attempts,
                  .max_running = 2 + where().chance.below(30)}));
     worker->attach_functor([workers = workers_] { workers->clear(); });
   }
@@ -80,9 +89,11 @@ class payers final : public actor_guests {
   void approve(const std::string& id, const payments::approve& t, caf::response_promise promise) {
     if (task_ids_.emplace(t.nonce, id).first->second != id) complain("a task has two ids");
     if (nonces_.emplace(id, t.nonce).first->second != t.nonce) complain("two tasks have one id");
+    ++attempts_[t.nonce];
     auto& chance = where().chance;
     if (chance.chance(0.3))
       return compat::deliver(promise, caf::make_message(make_error(raft_errc::unreachable)));
+    approved_.insert(t.nonce);
     call_after(std::chrono::milliseconds(chance.chance(0.1) ? 300 : 1),
                [promise, cents = t.cents]() mutable { promise.deliver(cents); });
   }
@@ -287,6 +298,8 @@ class payers final : public actor_guests {
       std::make_shared<entity_detail::task_workers>();
   std::map<uint64_t, std::string> task_ids_;
   std::map<std::string, uint64_t> nonces_;
+  std::map<uint64_t, uint64_t> attempts_;  // by nonce
+  std::set<uint64_t> approved_;
   std::map<std::string, int64_t> read_model_;
   std::string cursor_;
   uint64_t last_key_ = 0;

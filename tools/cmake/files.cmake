@@ -244,6 +244,7 @@ set(troupe_library_units
     actors/replicated/actor_snapshot.cc
     actors/replicated/description_builder.cc
     actors/replicated/idempotency_table.cc
+    actors/replicated/idempotent_handle.cc
     actors/replicated/replicated.cc
     actors/replicated/snapshot_layout.cc
     actors/replicated/typed_front.cc"
@@ -303,7 +304,6 @@ set(troupe_library_units
   "actors/replicated/sessions/deduplicator.cc
     actors/replicated/sessions/exactly_once.cc
     actors/replicated/sessions/front.cc
-    actors/replicated/sessions/idempotent_message.cc
     actors/replicated/sessions/reply_queue.cc
     actors/replicated/sessions/request_queue.cc
     actors/replicated/sessions/retry_rules.cc
@@ -816,6 +816,7 @@ set(troupe_headers
   "actors/protocol/messages/wire_vocabulary.h"
   "actors/protocol/recorder/activity_monitor.h"
   "actors/protocol/recorder/crash_signals.h"
+  "actors/protocol/recorder/key_text.h"
   "actors/protocol/recorder/machine_activity.h"
   "actors/protocol/recorder/recorder.h"
   "actors/protocol/recorder/replay_check.h"
@@ -979,6 +980,7 @@ set(troupe_headers
   "actors/replicated/types/struct_options.h"
   "actors/replicated/types/value_hash.h"
   "actors/replicated/types/value_size.h"
+  "actors/replicated/types/value_walk.h"
   "actors/replicated/types/writer.h"
   "actors/replicated_actor.h"
   "actors/restore.h"

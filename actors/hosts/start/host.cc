@@ -66,7 +66,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.management = options.management;
   TROUPE_TRY_LET(const auto certificates, security_of(system, options, o.address));
   const auto how = for_own_connections(certificates, options.network);
-  TROUPE_TRY_LET(const auto api, api_port::open(options));
+  TROUPE_TRY_LET(const auto api, api_port::open(system, options));
   std::optional<waiting_room> room(o.address);
   if (place.http) TROUPE_TRY(room->open_probes(*place.http));
   duration wait_for_port{};

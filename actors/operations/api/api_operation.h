@@ -8,6 +8,9 @@
 
 namespace troupe {
 
+// Also for the keys of C++ callers.
+inline constexpr size_t max_idempotency_key_bytes = 255;
+
 struct api_request {
   std::string key, body;
   std::string idempotency_key;  // empty: none

@@ -8,9 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "actors/member.h"
+#include "actors/network/certificate_watcher.h"
 #include "actors/network/sockets.h"
 #include "actors/operations/api/openapi.h"
-#include "actors/operations/service/periodic.h"
 #include "actors/protocol/messages/patience.h"
 #include "proto/trace.h"
 #include "storage/try.h"
@@ -38,7 +38,8 @@ bool is_bound_to_loopback(const socket_holder& socket) {
 }
 
 // Null without a certificate.
-absl::StatusOr<std::shared_ptr<tls_settings>> load_api_certificate(const api_port_options& o) {
+absl::StatusOr<std::shared_ptr<tls_settings>> load_api_certificate(caf::actor_system& system,
+                                                                   const api_port_options& o) {
   if (o.tls_cert.empty() != o.tls_key.empty())
     return wrong_api_option("api-tls-cert", "goes with api-tls-key");
   if (o.tls_cert.empty()) return nullptr;
@@ -46,19 +47,19 @@ absl::StatusOr<std::shared_ptr<tls_settings>> load_api_certificate(const api_por
   if (!tls.ok()) return wrong_api_option("api-tls-cert", tls.status().message());
   if (const auto why = (*tls)->server_fault(); !why.empty())
     TROUPE_EVENT(warn) << "api-tls-cert: clients will refuse it: " << why;
-  TROUPE_TRY(service::start_threads([&] { tls_settings::keep_fresh(*tls); }));
+  spawn_certificate_watcher(system, *tls);
   return tls;
 }
 
 // The IETF's draft puts the key in quotes, and most clients do not. Two such headers have been
 // joined by a comma.
 std::optional<std::string> idempotency_key_in(const http::request& r) {
-  constexpr size_t max_bytes = 255;
   if (!r.headers.contains("idempotency-key")) return "";
   auto key = r.header("idempotency-key");
   if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"'))
     key = key.substr(1, key.size() - 2);
-  if (key.empty() || key.size() > max_bytes || absl::StrContains(key, ',')) return std::nullopt;
+  if (key.empty() || key.size() > max_idempotency_key_bytes || absl::StrContains(key, ','))
+    return std::nullopt;
   return key;
 }
 
@@ -71,23 +72,30 @@ http::reply with_header(http::reply made, const char* line) {
 
 // -- the start ------------------------------------------------------------------------------------
 
-absl::StatusOr<std::shared_ptr<api_port>> api_port::open(const member_options& options) {
+absl::StatusOr<std::shared_ptr<api_port>> api_port::open(caf::actor_system& system,
+                                                         const member_options& options) {
   if (options.api.address.empty()) return nullptr;
   auto port = std::make_shared<api_port>();
-  if (!options.api.token_file.empty()) TROUPE_TRY(port->read_tokens(options.api.token_file));
-  TROUPE_TRY(port->listen(options));
+  if (!options.api.token_file.empty())
+    TROUPE_TRY(port->read_tokens(system, options.api.token_file));
+  TROUPE_TRY(port->listen(system, options));
   return port;
 }
 
-absl::Status api_port::read_tokens(const std::string& path) {
+absl::Status api_port::read_tokens(caf::actor_system& system, const std::string& path) {
   tokens_ = std::make_shared<token_file>(path);
   const auto read = tokens_->read();
   if (tokens_->empty())
     return wrong_api_option("api-token-file", read.ok() ? "has no token" : read.message());
-  return service::start_threads([this] { token_file::keep_fresh(tokens_); });
+  spawn_credential_watcher(system, [weak = std::weak_ptr(tokens_)] {
+    const auto file = weak.lock();
+    if (file) file->refresh_or_warn();
+    return file != nullptr;
+  });
+  return absl::OkStatus();
 }
 
-absl::Status api_port::listen(const member_options& options) {
+absl::Status api_port::listen(caf::actor_system& system, const member_options& options) {
   constexpr std::chrono::seconds timeout(10);
   // Above the minute of common load balancers, so that those close an idle connection first.
   constexpr std::chrono::seconds idle_timeout(75);
@@ -96,7 +104,7 @@ absl::Status api_port::listen(const member_options& options) {
   const auto at = parse_endpoint(o.address).value_or(endpoint());
   if (o.max_connections == 0) return wrong_api_option("api-max-connections", "must be at least 1");
   own_name_ = at.host;
-  TROUPE_TRY_LET(const auto tls, load_api_certificate(o));
+  TROUPE_TRY_LET(const auto tls, load_api_certificate(system, o));
   auto socket = listen_on(at);
   if (!socket.ok())
     return absl::UnavailableError(
@@ -200,7 +208,9 @@ void api_port::route(const http::request& r, http::responder respond) {
                           o.message, has_key ? ", with %2F for a '/' in the " + o.key_name : "")));
   auto idempotency_key = idempotency_key_in(r);
   if (!idempotency_key)
-    return respond(api_error(400, "send one Idempotency-Key of 1 to 255 bytes, without a comma"));
+    return respond(
+        api_error(400, absl::StrCat("send one Idempotency-Key of 1 to ", max_idempotency_key_bytes,
+                                    " bytes, without a comma")));
   auto send =
       o.call({has_key ? parts[2] : "", r.body, *std::move(idempotency_key)}, std::move(respond));
   if (send) unsent_.push_back(std::move(send));

@@ -19,15 +19,16 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
  public:
   // Null if the options ask for no port. Call it before the node starts, so that a wrong option
   // shows at once. The port answers 503 until serve().
-  static absl::StatusOr<std::shared_ptr<api_port>> open(const member_options& options);
+  static absl::StatusOr<std::shared_ptr<api_port>> open(caf::actor_system& system,
+                                                        const member_options& options);
 
   absl::Status add(api_operation operation);
   // The port closes when `root` exits. `hook` is that of its node or host.
   absl::Status serve(const caf::actor& root, shutdown_hook& hook);
 
  private:
-  absl::Status listen(const member_options& options);
-  absl::Status read_tokens(const std::string& path);
+  absl::Status listen(caf::actor_system& system, const member_options& options);
+  absl::Status read_tokens(caf::actor_system& system, const std::string& path);
 
   std::optional<http::reply> check(const http::request& head) override;
   std::optional<http::reply> check_caller(const http::request& head) const;

@@ -52,7 +52,8 @@ json describe_operation(const api_operation& o) {
         {{"name", "Idempotency-Key"},
          {"in", "header"},
          {"description", "A write that is repeated with this key takes effect once"},
-         {"schema", {{"type", "string"}, {"minLength", 1}, {"maxLength", 255}}}});
+         {"schema",
+          {{"type", "string"}, {"minLength", 1}, {"maxLength", max_idempotency_key_bytes}}}});
   return made;
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <thread>
 #include <utility>
 
 #include <openssl/sha.h>
@@ -49,17 +48,9 @@ absl::Status token_file::read() {
   return absl::OkStatus();
 }
 
-void token_file::keep_fresh(std::weak_ptr<token_file> tokens) {
-  std::thread([weak = std::move(tokens)] {
-    for (absl::Status last;;) {
-      std::this_thread::sleep_for(std::chrono::seconds(1));
-      const auto file = weak.lock();
-      if (!file) return;
-      if (const auto now = file->read(); std::exchange(last, now) != now && !now.ok())
-        TROUPE_EVENT(warn) << "api-token-file: " << now.message()
-                           << "; the earlier tokens stay valid";
-    }
-  }).detach();
+void token_file::refresh_or_warn() {
+  if (const auto now = read(); std::exchange(last_refresh_, now) != now && !now.ok())
+    TROUPE_EVENT(warn) << "api-token-file: " << now.message() << "; the earlier tokens stay valid";
 }
 
 bool token_file::empty() const {

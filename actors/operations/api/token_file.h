@@ -1,7 +1,6 @@
 // The bearer tokens of the API port: one on each line of a file. Thread safe.
 #pragma once
 
-#include <memory>
 #include <mutex>
 #include <set>
 #include <string>
@@ -16,14 +15,15 @@ class token_file {
 
   // After an error the earlier tokens stay valid. No error has a part of the file.
   absl::Status read();
-  // Reads it every second until it is gone. The disk may hang, so nothing waits for that thread.
-  static void keep_fresh(std::weak_ptr<token_file> tokens);
+  // Logs an error unless the last call had the same. For one thread at a time.
+  void refresh_or_warn();
   bool empty() const;
   // `authorization` is the value of that header.
   bool accepts(const std::string& authorization) const;
 
  private:
   const std::string path_;
+  absl::Status last_refresh_;
   mutable std::mutex mutex_;
   std::set<std::string> hashes_;  // the time of a search among these tells nothing of a token
 };

@@ -9,6 +9,8 @@
 #include <glog/logging.h>
 #include <nlohmann/json.hpp>
 
+#include "actors/protocol/recorder/key_text.h"
+
 namespace troupe::monitoring {
 
 // Thread safe.
@@ -32,7 +34,7 @@ class last_lines final : public google::LogSink {
     if (lines_.size() == max_lines) lines_.pop_front();
     lines_.push_back({{"at", at.timestamp()},
                       {"warns", severity != google::GLOG_INFO},
-                      {"text", std::string(text, std::min(size, max_line_bytes))}});
+                      {"text", line_without_keys({text, std::min(size, max_line_bytes)})}});
   }
 
  private:

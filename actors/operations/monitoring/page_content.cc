@@ -31,6 +31,8 @@ namespace {
 
 constexpr char page_style[] =
 #include "actors/operations/monitoring/page.css.inc"
+#include "actors/operations/status/json_text.h"
+#include "actors/protocol/recorder/key_text.h"
     ;
 
 // How a policy names the only element of this kind that the page has.
@@ -55,10 +57,19 @@ http_response page_of(std::string_view html) {
 }
 
 http_response verdict(const std::string& fault) {
-  return fault.empty() ? http_response{200, "ok\n"} : http_response{503, fault + "\n"};
+  return fault.empty() ? http_response{200, "ok\n"}
+                       : http_response{503, without_keys(fault) + "\n"};
 }
 
-http_response json_response(std::string text) { return {200, std::move(text), "application/json"}; }
+http_response json_response(std::string text) {
+  const auto hide_keys = [](int /*depth*/, auto /*event*/, nlohmann::json& value) {
+    if (value.is_string()) value = without_keys(value);
+    return true;
+  };
+  if (text.find(key_text_start) != text.npos)
+    text = json_text(nlohmann::json::parse(text, hide_keys));
+  return {200, std::move(text), "application/json"};
+}
 
 std::string readiness_fault(const page_setup& s) {
   if (service::stop_signals::is_stopping()) return "the process is stopping";

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/protocol/recorder/activity_monitor.h"
+#include "actors/protocol/recorder/key_text.h"
 #include "proto/mix_hash.h"
 #include "proto/trace.h"
 
@@ -154,8 +155,7 @@ std::string machine_activity::text() const {
   auto said = kind + core::entry_range{r.first, r.last}.text();
   if (r.type == 0) return said;
   const std::string key(r.key.begin(), r.key.begin() + std::min<size_t>(r.key_size, r.key.size()));
-  return absl::StrCat(said, " (", name_of(r.type),
-                      key.empty() ? "" : ", key '" + absl::CHexEscape(key) + "'", ")");
+  return absl::StrCat(said, " (", name_of(r.type), key.empty() ? "" : ", " + key_text(key), ")");
 }
 
 }  // namespace troupe

@@ -168,7 +168,7 @@ void state_machine::apply_one(apply_queue::item next) {
   finish(spans);
   for (auto& c : next.claims) finish(c.span);
   applied_ = b.last_index();
-  options_.node->facts->machine.applied.store(applied_, std::memory_order_relaxed);
+  options_.node->facts->machine.applied.store(applied_, std::memory_order_release);
   options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
   if (applied_ >= stored_ && !tell_membership()) return;

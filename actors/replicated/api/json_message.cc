@@ -87,7 +87,7 @@ http::reply json_message::reply_for(raft_errc code, const std::string& result) c
   // Such a result is of another version of the program, or was too large to keep.
   if (has_result && code == raft_errc::outcome_unknown) return api_error(500, text, if_handled);
   // Unlike an entity, a replicated actor keeps what its handler has changed before an error.
-  const bool keeps_changes = has_result && !program_.is_shard && !is_declined(result);
+  const bool keeps_changes = has_result && !program_.is_shard && !is_declined(result, which_.since);
   const auto effect =
       keeps_changes || code == raft_errc::outcome_unknown ? if_handled : api_effect::none;
   return api_error(http_status_of(code, effect), text, effect);

@@ -5,13 +5,14 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "actors/protocol/recorder/key_text.h"
 #include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe::entity_detail {
 namespace {
 
-// Keys and errors are what users wrote, so they are escaped and shortened for the log.
+// Errors are what users wrote, so they are escaped and shortened for the log.
 std::string printable(const std::string& text) {
   constexpr size_t max_shown = 200;
   return absl::CHexEscape(text.substr(0, max_shown)) + (text.size() > max_shown ? "..." : "");
@@ -65,7 +66,7 @@ std::string agenda_index::problem() const {
   if (failing.empty()) return "";
   const auto& [type, key] = failing.begin()->second;
   return absl::StrCat(
-      "a timer or response of ", type, " '", printable(key), "' keeps failing",
+      "a timer or response of ", type, " with the ", key_text(key), " keeps failing",
       failing.size() > 1 ? absl::StrCat(", and ", failing.size() - 1, " more") : "");
 }
 
@@ -73,8 +74,8 @@ void log_failure(const std::string& key, const std::string& what, const std::str
   static std::atomic<int64_t> last_second = 0;
   const auto now = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::seconds(1);
   if (last_second.exchange(now) != now)
-    TROUPE_EVENT(warn) << (key.empty() ? "an entity " : "the entity '" + printable(key) + "' ")
-                       << what << ": " << printable(error);
+    TROUPE_EVENT(warn) << "the entity with the " << key_text(key) << " " << what << ": "
+                       << printable(error);
 }
 
 }  // namespace troupe::entity_detail

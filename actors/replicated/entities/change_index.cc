@@ -19,8 +19,11 @@ void change_index::remove_stored(uint64_t number, const std::string& key) {
   if (stored_.erase(number) != 0) stored_bytes_ -= size_in_order(key);
 }
 
-// Without a feed the retention is 0, so the erasure expires at once.
 void change_index::add_erased(const std::string& key, log_time now) {
+  if (!has_begun() && erased_.empty()) {
+    forgotten_up_to_ = take_number();
+    return;
+  }
   erased_[take_number()] = {now.value, key};
   erased_bytes_ += cost_of(key);
   expire(now);

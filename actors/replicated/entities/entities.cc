@@ -98,7 +98,7 @@ absl::Status add_worker(const group_host& host, task_worker worker) {
   const auto is_task = [&](const auto& m) { return m.second.task == worker.type; };
   if (!shared || std::ranges::none_of(shared->program.messages(), is_task))
     return absl::InvalidArgumentError("no entity of this host lists the type in `tasks`");
-  shared->workers->add(std::move(worker));
+  if (!shared->workers->add(std::move(worker))) return absl::OkStatus();
   // Otherwise the actor system would wait for the worker for ever.
   caf::actor_cast<caf::actor>(host.server())->attach_functor([workers = shared->workers] {
     workers->clear();

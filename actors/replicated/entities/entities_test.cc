@@ -175,6 +175,28 @@ TEST_F(entities_test, tasks_wait_for_their_worker_and_only_so_many_run_beside_on
                [](const caf::error& e) { EXPECT_TRUE(e == raft_errc::invalid); });
 }
 
+TEST_F(entities_test, an_unanswered_attempt_times_out_and_the_pause_before_the_next_one_doubles) {
+  using samples::clerk, samples::mail, std::chrono::milliseconds, std::chrono::steady_clock;
+  const auto& only = start(1, entity_kind<clerk>());
+  ASSERT_EQ(create_entity_shards<clerk>(only), absl::OkStatus());
+  counters_ = caf::actor_cast<entity_handle<counter>>(connect_entities<clerk>(only).value());
+  const caf::scoped_actor worker(system_);
+  ASSERT_EQ(
+      serve_tasks<mail>(
+          only, worker,
+          {.timeout = milliseconds(10), .first_backoff = milliseconds(200), .max_attempts = 4}),
+      absl::OkStatus());
+  const auto began = steady_clock::now();
+  ASSERT_EQ(ask("a", plan{.to = {"hangs"}}), "0");
+  std::vector<caf::response_promise> unanswered(4);
+  for (auto& promise : unanswered)
+    worker->receive([&](const std::string& /*id*/,
+                        const mail& /*t*/) { return promise = worker->make_response_promise(); },
+                    caf::after(timeout) >> [] { ADD_FAILURE() << "no further attempt"; });
+  EXPECT_GE(steady_clock::now() - began, milliseconds(150 + 300 + 600));
+  while (ask("a", get{}) != "-1") ASSERT_LT(steady_clock::now(), began + 2 * timeout);
+}
+
 TEST_F(entities_test, a_host_with_another_number_of_shards_is_refused) {
   using samples::other_count;
   start_cluster(1);

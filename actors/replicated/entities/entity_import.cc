@@ -100,7 +100,7 @@ class parsed_line {
     const auto& type = program_.at(outcome.entity.type);
     const auto* table = store_.table_of(outcome.entity.type);
     if (table == nullptr) return wrong_line("a host lacks this type");
-    auto reached = version.value_or(table->version());
+    const auto reached = version.value_or(table->version());
     if (reached < type.versions.oldest.value || reached > table->version())
       return wrong_line("it has version ", reached, ", and the shard takes ",
                         version_range(type.versions.oldest.value, table->version()).text());
@@ -108,9 +108,7 @@ class parsed_line {
     TROUPE_TRY(status_of_error(check_state(type, bytes)));
     // This gives sets and maps the order that they have in a stored state.
     codec::reader from(bytes, codec::max_state_depth);
-    auto state = type.take_state(from);
-    while (reached < table->version() && type.migrate != nullptr)
-      state = type.migrate(state, ++reached);
+    TROUPE_TRY_LET(auto state, table->migrate(type.take_state(from), reached, type));
     outcome.state = {state_change::kind::whole, std::move(state)};
     return status_of_error(check_state(type, outcome.state.bytes));
   }
@@ -132,8 +130,7 @@ class parsed_line {
     if (!is_task && !e.due_ms)
       return wrong_line("each needs a due_ms; a parked one has none, since it has harmed a host");
     TROUPE_TRY_LET(auto body, codec::from_parsed_json(type->second.wrapped, message));
-    body.insert(0, is_task ? codec::encode(std::tie(e.task_id, owner))
-                           : codec::encode(std::tie(owner.key, e.id)));
+    body.insert(0, is_task ? prefix_of_task(e.task_id, owner) : prefix_of_timer(owner.key, e.id));
     if (!program_.description().is_readable.at(type->first)(body))
       return wrong_line(e.name, " cannot be decoded");
     if (is_task && body.size() > entity_limits::task_bytes)

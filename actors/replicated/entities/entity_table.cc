@@ -95,13 +95,15 @@ absl::StatusOr<std::string> entity_table::load(stored state, const entity_type& 
   const auto& to_own = *from.to_own;
   TROUPE_TRY(to_own.status());
   TROUPE_TRY_LET(auto own, (*to_own)(state.bytes));
-  try {
-    for (auto reached = from.version; reached < version() && as.migrate != nullptr;)
-      own = as.migrate(own, ++reached);
-  } catch (...) {
-    return absl::FailedPreconditionError("migrate has failed: " + to_text(error_of_exception()));
-  }
-  return own;
+  return migrate(std::move(own), from.version, as);
+}
+
+absl::StatusOr<std::string> entity_table::migrate(std::string state, uint64_t from,
+                                                  const entity_type& as) const try {
+  while (from < version() && as.migrate != nullptr) state = as.migrate(state, ++from);
+  return state;
+} catch (...) {
+  return absl::FailedPreconditionError("migrate has failed: " + to_text(error_of_exception()));
 }
 
 }  // namespace troupe::entity_detail

@@ -55,6 +55,9 @@ class entity_table {
   uint64_t oldest_stored_version() const;
   // Converts the state to the program's type, and migrates it to version().
   absl::StatusOr<std::string> load(stored state, const entity_type& as) const;
+  // Brings a state in this program's types from the version `from` to that of the table.
+  absl::StatusOr<std::string> migrate(std::string state, uint64_t from,
+                                      const entity_type& as) const;
 
   // Whether the leader must log such a state again, because it was computed or has an older
   // version.

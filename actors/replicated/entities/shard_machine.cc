@@ -84,7 +84,7 @@ class shard_machine final : public actor_machine {
     if (!store_.logs_outcomes()) return actor_machine::set_time(now);
     advance_time(now);
     for (auto& [type, table] : store_.content().tables) table.changes().expire(now);
-    count_usage();
+    if (used_bytes() != counted_bytes_) count_usage();
   }
   void set_clock(log_time now) override {
     actor_machine::set_clock(now);
@@ -109,6 +109,7 @@ class shard_machine final : public actor_machine {
 
   frames make_outcomes(moment now, frames_view commands);
   std::optional<std::string> evaluate_own(evaluation_parts& parts, const own_entry& entry);
+  int64_t used_bytes() { return static_cast<int64_t>(store_.bytes() + library().keys.bytes()); }
   void count_usage();
 
   shard_state& shard_;
@@ -273,7 +274,7 @@ entity_version_ranges shard_machine::entity_versions_in_use() const {
 }
 
 void shard_machine::count_usage() {
-  const auto bytes = static_cast<int64_t>(store_.bytes() + library().keys.bytes());
+  const auto bytes = used_bytes();
   shared_->memory.add(bytes - std::exchange(counted_bytes_, bytes));
   for (const auto type : store_.program().type_ids()) {
     type_usage now;

@@ -37,11 +37,6 @@ struct request_to {
   }
 };
 
-// The bytes before the message in the request_to of a client.
-inline std::string prefix_of_request(const std::string& key) {
-  return codec::encode(std::pair(key, entity_id()));
-}
-
 // It has the layout of a request_to, so its response finds the owner as that of a call does.
 template <class E, class T>
 struct task_of {
@@ -77,6 +72,17 @@ struct timer_of {
 
   friend auto inspect(auto& f, timer_of& t) { return TROUPE_FIELDS(f, t.key, t.id, t.message); }
 };
+
+// The bytes before the message in a request_to, a task_of and a timer_of.
+inline std::string prefix_of_request(const std::string& key, const entity_id& caller = {}) {
+  return codec::encode(std::tie(key, caller));
+}
+inline std::string prefix_of_task(const std::string& task_id, const entity_id& owner) {
+  return prefix_of_request(task_id, owner);
+}
+inline std::string prefix_of_timer(const std::string& key, const uint64_t id) {
+  return codec::encode(std::tie(key, id));
+}
 
 template <class E>
 struct listing_of {

@@ -80,9 +80,9 @@ std::optional<addressed_message> shard_program::address(std::string_view entry) 
 
 std::string_view addressed_message::wrapped() const {
   using kind = entity_message::kind;
-  const auto before = is(kind::timer)  ? codec::encode(std::tie(to.key, id))
-                      : is(kind::task) ? codec::encode(std::tie(from.key, to))
-                                       : codec::encode(std::tie(to.key, from));
+  const auto before = is(kind::timer)  ? prefix_of_timer(to.key, id)
+                      : is(kind::task) ? prefix_of_task(from.key, to)
+                                       : prefix_of_request(to.key, from);
   return entry.body.substr(before.size());
 }
 

@@ -62,7 +62,8 @@ caf::error task_evaluation::take_report(const task_report& report, const transla
   }
   if (report.failed_attempts != task.progress.failed_attempts) return {};
   const auto error = to_text(error_in(report.result)).substr(0, max_error_bytes);
-  log_failure("", "has a failed attempt of " + store_.program().name_of(task.type), error);
+  log_failure(store_.pending(at).to.key,
+              "has a failed attempt of " + store_.program().name_of(task.type), error);
   if (report.is_last) return finish(at, failure_of(at, error));
   const auto due = maker_.draft().now().value + report.backoff_ms;
   maker_.add_task_step({at, task_progress{report.failed_attempts + 1, due, error}});

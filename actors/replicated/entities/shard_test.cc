@@ -212,8 +212,9 @@ TEST_F(shard_test, a_timer_that_fails_is_shown_and_repeated_until_it_succeeds_or
   const auto other = std::stoull(tell("b", failing));
   pass(1);
   ASSERT_EQ(restart(), absl::OkStatus());
-  EXPECT_EQ(poll().problem,
-            "a timer or response of samples::counter 'a\\n' keeps failing, and 1 more");
+  EXPECT_EQ(
+      poll().problem,
+      "a timer or response of samples::counter with the key 'a\\n' keeps failing, and 1 more");
   pass(retry_ms);
   EXPECT_EQ(tell("a\n", add{10}), "10");
   EXPECT_EQ(tell("b", plan{.cancel = other}), "1");

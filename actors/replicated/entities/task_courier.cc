@@ -151,9 +151,11 @@ class task_courier final : public courier {
 
 // These two drop a worker only after the mutex, since its state may hold the last handle of the
 // host.
-void task_workers::add(task_worker worker) {
+bool task_workers::add(task_worker worker) {
   const std::lock_guard lock(mutex_);
+  const bool was_empty = all_.empty();
   std::swap(all_[worker.type], worker);
+  return was_empty;
 }
 
 void task_workers::clear() {

@@ -18,7 +18,8 @@ namespace troupe::entity_detail {
 // The workers of one host, by the types of their tasks. Thread safe.
 class task_workers {
  public:
-  void add(task_worker worker);
+  // Returns whether there was no worker before.
+  bool add(task_worker worker);
   std::optional<task_worker> find(type_hash task) const;
   void clear();
 

@@ -2,13 +2,15 @@
 #pragma once
 
 #include <string>
+#include <utility>
 
-#include "caf/actor.hpp"
-#include "caf/message.hpp"
+#include "actors/runtime/compat/mail.h"
 
 namespace troupe {
 
-caf::message idempotent_message(caf::message request, std::string key);
+inline caf::message idempotent_message(caf::message request, std::string key) {
+  return caf::make_message(std::move(request), std::move(key));
+}
 
 // Null unless `m` is an idempotent_message.
 const caf::message* request_in(const auto& m) {
@@ -16,8 +18,5 @@ const caf::message* request_in(const auto& m) {
   const auto& request = m.template get_as<caf::message>(0);
   return request.empty() ? nullptr : &request;
 }
-
-// Returns a handle that adds the key to each request for `handle`.
-caf::actor add_idempotency_key(const caf::actor& handle, std::string key);
 
 }  // namespace troupe

@@ -63,9 +63,13 @@ std::string reused_key_result() {
                                  "the idempotency key was used with another message"));
 }
 
-bool is_declined(std::string_view result) {
-  return result == full_machine_result() || result == reused_key_result() ||
-         to_text(error_in(result)).starts_with("raft: requires version ");
+// Released results have no mark for a refusal of the library, so each is known by its bytes.
+bool is_declined(std::string_view result, machine_version needed) {
+  if (error_in(result) != raft_errc::not_ready)
+    return result == full_machine_result() || result == reused_key_result();
+  for (uint64_t running = 0; running < needed.value; ++running)
+    if (result == error_result(too_early_error(needed, running))) return true;
+  return false;
 }
 
 caf::error too_early_error(machine_version needed, uint64_t running) {

@@ -102,7 +102,7 @@ const std::string& postponed_result();
 // Further results of a write that no handler has got.
 std::string full_machine_result();
 std::string reused_key_result();
-// Whether it is one of those two, or has a too_early_error.
-bool is_declined(std::string_view result);
+// Whether it is one of those two, or a too_early_error of a message that needs this version.
+bool is_declined(std::string_view result, machine_version needed);
 
 }  // namespace troupe

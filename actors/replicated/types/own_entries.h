@@ -60,8 +60,6 @@ struct entity_failures {
 
 // A write with an idempotency key.
 struct idempotent_request {
-  static constexpr size_t max_key_bytes = 255;
-
   std::string key;
   uint64_t fingerprint = 0;  // of the message, by codec::hash_of_value
   std::string entry;

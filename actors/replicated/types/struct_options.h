@@ -44,7 +44,8 @@ struct response {
   bool is_result_lost = false;
 
   // Whether the target's handler has thrown or returned the error. Other errors are Troupe's: a
-  // lost result, a write past a limit, or `ctl fail-calls`.
+  // lost result, a write past a limit, or `ctl fail-calls`. For a task it is also true after a
+  // timeout.
   bool is_handler_error() const {
     return !result && !is_result_lost && error != call_failed_by_operator &&
            !error.starts_with(call_refused_by_target);

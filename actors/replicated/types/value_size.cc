@@ -3,65 +3,46 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/replicated/types/value_walk.h"
+
 namespace troupe {
 namespace {
 
-class size_walk {
+class size_walk : public codec::value_walk<size_walk, size_t> {
  public:
-  using type = codec::schema::type;
-
-  // `agreed` may be null.
-  size_walk(const codec::schema& of, const codec::schema* agreed, std::string_view bytes)
-      : schema_(of), agreed_(agreed), rest_(bytes) {}
+  using value_walk::value_walk;
 
   // Bytes are left if `inspect` has shown other fields than it does for a new value.
   size_t take_all() {
-    const auto size = take(schema_.root(), agreed_ != nullptr ? &agreed_->root() : nullptr);
+    const auto size = take_root();
     return size + rest_.size();
   }
 
- private:
-  using kind = codec::schema::kind;
-
-  // Takes one value from the bytes. `agreed` is null if the agreed type lacks this part.
-  size_t take(const type& own, const type* agreed) {
-    if (own.what == kind::structure) return take_fields(own, agreed);
-    if (own.what == kind::array) return take_elements(own, agreed, own.size);
-    const auto n = codec::take_number(rest_).value_or(0);
-    if (own.what == kind::container) return 1 + take_elements(own, agreed, n);
-    if (own.what == kind::variant && n < own.parts.size()) return 1 + take_part(own, agreed, n);
-    const auto text = own.what == kind::text ? std::min<uint64_t>(n, rest_.size()) : 0;
-    rest_.remove_prefix(text);
-    return 1 + text;
+  static size_t on_number(const type& /*own*/, const type* /*agreed*/, uint64_t /*n*/) { return 1; }
+  static size_t on_text(const type& /*own*/, const type* /*agreed*/, std::string_view text) {
+    return 1 + text.size();
   }
-  static bool has_part(const type* t, size_t i) { return t != nullptr && i < t->parts.size(); }
-  size_t take_part(const type& own, const type* agreed, size_t i) {
-    return take(schema_.types[own.parts[i].type],
-                has_part(agreed, i) ? &agreed_->types[agreed->parts[i].type] : nullptr);
+  size_t on_variant(const type& own, const type* agreed, uint64_t n) {
+    return 1 + (has_part(&own, n) ? take_part(own, agreed, n) : 0);
   }
-  size_t take_fields(const type& own, const type* agreed) {
+  size_t on_fields(const type& own, const type* agreed) {
     size_t size = 0;
     for (size_t i = 0; i < own.parts.size(); ++i) {
       const auto& initial = own.parts[i].initial;
       // A value that an earlier program has stored may lack the last fields.
-      if (rest_.empty() && &own == &schema_.root()) rest_ = initial;
+      if (rest_.empty() && &own == &own_.root()) rest_ = initial;
       const auto before = rest_;
       const auto of_field = take_part(own, agreed, i);
-      if (has_part(agreed, i) || before.substr(0, before.size() - rest_.size()) != initial)
-        size += of_field;
+      if (has_part(agreed, i) || taken_since(before) != initial) size += of_field;
     }
     return size;
   }
-  size_t take_elements(const type& own, const type* agreed, uint64_t count) {
-    size_t size = 0;
-    for (count = std::min<uint64_t>(count, rest_.size()); count > 0; --count)
+  size_t on_elements(const type& own, const type* agreed, uint64_t count) {
+    size_t size = own.what == kind::container ? 1 : 0;
+    for (count = bounded(count); count > 0; --count)
       size += std::max<size_t>(take_part(own, agreed, 0), 1);
     return size;
   }
-
-  const codec::schema& schema_;
-  const codec::schema* agreed_;
-  std::string_view rest_;
 };
 
 }  // namespace

@@ -107,20 +107,28 @@ absl::Status check_backup_file(const std::string& file) {
   return check_outside_data_dirs(file);
 }
 
-absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file) {
-  if (file == standard_stream) return receive(s, write_to_stdout);
+absl::Status write_new_file(const std::string& file, const file_filler& fill) {
   const auto files = storage::make_posix_env(storage::sync_mode::always);
   std::error_code none;
   const auto part = file + ".part";
   std::filesystem::remove(part, none);  // of an earlier try
   TROUPE_TRY_LET(const auto to, files->open(part, storage::open_mode::create));
   absl::Cleanup discard = [&] { std::filesystem::remove(part, none); };
-  const auto store = [&](uint64_t at, std::string_view bytes) { return to->write(at, bytes); };
-  TROUPE_TRY_LET(const auto name, receive(s, store));
+  TROUPE_TRY(fill(*files, part, *to));
   TROUPE_TRY(to->sync());
-  TROUPE_TRY(verify_copy(*files, part, name));
   TROUPE_TRY(rename_durably(*files, part, file));
   std::move(discard).Cancel();
+  return absl::OkStatus();
+}
+
+absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file) {
+  if (file == standard_stream) return receive(s, write_to_stdout);
+  absl::StatusOr<snapshot_name> name;
+  const auto fill = [&](storage::env& files, const std::string& part, storage::file& to) {
+    name = receive(s, [&](uint64_t at, std::string_view bytes) { return to.write(at, bytes); });
+    return name.ok() ? verify_copy(files, part, *name) : name.status();
+  };
+  TROUPE_TRY(write_new_file(file, fill));
   return name;
 }
 

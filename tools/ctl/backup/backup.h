@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -28,6 +29,11 @@ absl::StatusOr<snapshot_name> export_snapshot(session& s, const std::string& fil
 
 // All of `ctl backup FILE`.
 exit_code save_backup(session& s, const std::string& file);
+
+// Has `fill` write a file under the name `part`. It becomes `file` once it is complete and durable.
+using file_filler =
+    std::function<absl::Status(storage::env& files, const std::string& part, storage::file& to)>;
+absl::Status write_new_file(const std::string& file, const file_filler& fill);
 
 absl::Status rename_durably(storage::env& files, const std::string& from, const std::string& to);
 

@@ -22,15 +22,10 @@ absl::Status check_has_calls(session& s) {
                                                    : absl::OkStatus();
 }
 
-template <class Request>
-std::optional<outcome> ask_actor(session& s, const Request& m) {
-  return ask_until_led(s, [&] { return s.node.ask<outcome>(m, s.chosen.patience); });
-}
-
 template <class Result>
 absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
   TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, read{{}, only(query)});
+  const auto answer = ask_for_outcome(s, read{{}, only(query)});
   if (answer && answer->code == raft_errc::not_allowed)
     return absl::PermissionDeniedError("only an operator's certificate may do that");
   if (!answer || answer->results.empty())
@@ -44,7 +39,7 @@ command_result write_to_actor(session& s, const own_entry& request, const char* 
                               const char* if_unknown,
                               const std::function<command_result(uint64_t)>& on_count) {
   TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, propose{{}, only(request)});
+  const auto answer = ask_for_outcome(s, propose{{}, only(request)});
   if (!answer || answer->code == raft_errc::outcome_unknown)
     return say(unknown,
                absl::StrCat("no answer; the command may or may not take effect. Check with `",

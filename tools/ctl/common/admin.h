@@ -51,6 +51,11 @@ auto ask_until_led(const session& s, Ask ask) {
   });
 }
 
+// `request` is a `propose` or a `read`.
+std::optional<outcome> ask_for_outcome(session& s, const auto& request) {
+  return ask_until_led(s, [&] { return s.node.ask<outcome>(request, s.chosen.patience); });
+}
+
 inline constexpr const char* no_status =
     "the node did not send its status in time; check that it runs";
 

@@ -56,14 +56,15 @@ command_result count_entities(shard_set& shards, const choices& chosen) {
 // One look could miss a call that moves from shard to shard, so two must find the same.
 command_result freeze_entities(shard_set& shards, const choices& chosen) {
   TROUPE_TRY(shards.set_frozen(true));
-  const auto deadline = std::chrono::steady_clock::now() + chosen.patience;
-  for (std::string before; std::chrono::steady_clock::now() < deadline;) {
+  std::string before;
+  const auto look = [&]() -> absl::StatusOr<bool> {
     TROUPE_TRY_LET(const auto all, shards.summaries());
     const bool is_same = std::exchange(before, codec::encode(all)) == codec::encode(all);
-    if (is_same && std::ranges::all_of(all, [](const auto& s) { return s.calls == 0; }))
-      return print_result(chosen, {{"frozen", true}}, "frozen until `entities thaw`\n");
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
+    return is_same && std::ranges::all_of(all, [](const auto& s) { return s.calls == 0; });
+  };
+  const auto is_final = [](const absl::StatusOr<bool>& seen) { return seen.value_or(true); };
+  TROUPE_TRY_LET(const bool is_quiet, ask_until(shards.first_session(), look, is_final));
+  if (is_quiet) return print_result(chosen, {{"frozen", true}}, "frozen until `entities thaw`\n");
   return say(degraded, "the entities are frozen, but calls are still under way; see `calls`");
 }
 

@@ -1,6 +1,5 @@
 #include <algorithm>
 
-#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/common/progress.h"
@@ -47,22 +46,17 @@ absl::StatusOr<uint64_t> export_to(shard_set& shards, const shard_summaries& all
   return count;
 }
 
-// The file gets its name only when it is complete.
 absl::StatusOr<uint64_t> export_to_file(shard_set& shards, const shard_summaries& all,
                                         const std::string& file) {
-  const auto files = storage::make_posix_env(storage::sync_mode::always);
-  const auto part = file + ".part";
-  files->remove(part).IgnoreError();  // of an earlier try
-  TROUPE_TRY_LET(const auto to, files->open(part, storage::open_mode::create));
-  absl::Cleanup discard = [&] { files->remove(part).IgnoreError(); };
-  uint64_t size = 0;
-  const auto append = [&](const std::string& lines) {
-    return to->write(std::exchange(size, size + lines.size()), lines);
+  absl::StatusOr<uint64_t> count;
+  const auto fill = [&](storage::env& /*files*/, const std::string& /*part*/, storage::file& to) {
+    uint64_t size = 0;
+    count = export_to(shards, all, [&](const std::string& lines) {
+      return to.write(std::exchange(size, size + lines.size()), lines);
+    });
+    return count.status();
   };
-  TROUPE_TRY_LET(const auto count, export_to(shards, all, append));
-  TROUPE_TRY(to->sync());
-  TROUPE_TRY(rename_durably(*files, part, file));
-  std::move(discard).Cancel();
+  TROUPE_TRY(write_new_file(file, fill));
   return count;
 }
 

@@ -38,11 +38,8 @@ std::optional<outcome> shard_set::attempt(size_t shard, const own_entry& request
     if (auto opened = session_at(*first_, found_, name); opened.ok())
       at.emplace(*std::move(opened));
   if (!at) return std::nullopt;
-  const auto timeout = at->chosen.patience;
-  return ask_until_led(*at, [&] {
-    return is_shard_command(request) ? at->node.ask<outcome>(propose{{}, only(request)}, timeout)
-                                     : at->node.ask<outcome>(read{{}, only(request)}, timeout);
-  });
+  return is_shard_command(request) ? ask_for_outcome(*at, propose{{}, only(request)})
+                                   : ask_for_outcome(*at, read{{}, only(request)});
 }
 
 absl::StatusOr<std::string> shard_set::result_of(size_t shard, const own_entry& request) {

@@ -22,6 +22,7 @@ class shard_set {
   // `s` must outlive the result.
   static absl::StatusOr<shard_set> of(session& s);
 
+  const session& first_session() const { return *first_; }
   size_t size() const { return sessions_.size(); }
   size_t shard_of(const std::string& key) const { return entity_detail::shard_of(key, size()); }
 

@@ -82,7 +82,7 @@ absl::StatusOr<int64_t> date_of_cluster(session& s, const status& known) {
   kv::encode(kv::op::time, 0, {}, query);
   read request{.id = request_id(1), .mode = read_mode::linearizable};
   request.queries.add(query);
-  const auto o = ask_until_led(s, [&] { return s.node.ask<outcome>(request, s.chosen.patience); });
+  const auto o = ask_for_outcome(s, request);
   std::vector<std::string> lines;
   if (o && o->results.size() == 1) lines = absl::StrSplit(std::string(*o->results.begin()), "\r\n");
   int64_t seconds = 0, microseconds = 0;

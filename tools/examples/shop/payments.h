@@ -61,6 +61,8 @@ inline caf::behavior payments(caf::event_based_actor* self, const std::string& u
 }
 
 inline absl::Status serve_payments(const troupe::group_host& host, const std::string& url) {
+  if (url.find('/', std::string_view("https://").size()) != url.npos)
+    return absl::InvalidArgumentError("payment-url: must be http://HOST:PORT, without a path");
   auto& system = host.system();
   const auto worker = url.empty() ? system.spawn(pretended_payments) : system.spawn(payments, url);
   auto served = troupe::serve_tasks<charge>(host, worker, {.max_attempts = 3, .max_running = 4});

@@ -6,6 +6,7 @@
 #include <iostream>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <caf/event_based_actor.hpp>
@@ -68,12 +69,15 @@ inline caf::behavior follow_orders(caf::event_based_actor* self,
   self->monitor(orders);
   self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
   self->send(self, model->cursor());
+  const auto problem = std::make_shared<std::string>();
   return {[=](const std::string& cursor) {
     const auto retry = [=](const std::string& why) {
-      std::cerr << "the read model waits (delete its file to start over): " + why + "\n";
+      std::cerr << "the read model waits: " + why + "\n";
       self->delayed_send(self, 1s, cursor);
     };
     const auto apply = [=](const troupe::changes<order>& page) {
+      if (std::exchange(*problem, page.problem) != page.problem && !page.problem.empty())
+        std::cerr << "the read model is incomplete: " + page.problem + "\n";
       try {
         model->apply(page);
         self->send(self, page.cursor);
@@ -82,6 +86,9 @@ inline caf::behavior follow_orders(caf::event_based_actor* self,
       }
     };
     self->request(orders, caf::infinite, troupe::read_changes{cursor, 10s})
-        .then(apply, [=](const caf::error& e) { retry(troupe::to_text(e)); });
+        .then(apply, [=](const caf::error& e) {
+          const bool is_foreign = e == troupe::raft_errc::invalid;
+          retry(troupe::to_text(e) + (is_foreign ? "; stop it and delete its file" : ""));
+        });
   }};
 }

@@ -1,7 +1,8 @@
-#include "actors/replicated/sessions/idempotent_message.h"
-
+// A handle that adds an idempotency key to each request.
 #include <utility>
 
+#include "actors/replicated/sessions/idempotent_message.h"
+#include "actors/replicated_actor.h"
 #include "actors/runtime/compat/proxy.h"
 #include "caf/actor_cast.hpp"
 
@@ -25,11 +26,7 @@ class idempotent_handle final : public compat::proxy {
 
 }  // namespace
 
-caf::message idempotent_message(caf::message request, std::string key) {
-  return caf::make_message(std::move(request), std::move(key));
-}
-
-caf::actor add_idempotency_key(const caf::actor& handle, std::string key) {
+caf::actor untyped::with_idempotency_key(const caf::actor& handle, std::string key) {
   if (!handle) return handle;
   return caf::actor_cast<caf::actor>(compat::make_proxy<idempotent_handle>(
       handle.home_system(), caf::actor_cast<caf::strong_actor_ptr>(handle), std::move(key)));

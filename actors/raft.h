@@ -136,6 +136,10 @@ class raft {
   // `lease` are `invalid`.
   std::future<result<log_index>> ensure_linearizable(duration deadline = default_deadline,
                                                      read_mode how = read_mode::linearizable);
+  // The same under the lease, in the caller's thread and without a lock, for a program whose
+  // machine has a state that other threads can read. Nullopt if that would need a message or a
+  // wait, as at a follower or while a commit is being applied: call ensure_linearizable then.
+  std::optional<log_index> try_lease_read() const;
   // Runs `look` on this node's machine, between two batches: a stale read, unless it comes after
   // ensure_linearizable. After a restart it waits for the log's replay, as stale reads do.
   // `machine_failed`: `look` threw, which harms nothing else. `busy`: the machine has no usable

@@ -24,8 +24,9 @@ enum class cluster_version : uint16_t {
   lives = 4,             // also a bound for callers, and an operator's commands for calls
   paced_heartbeats = 4,  // pulses stand in for the heartbeats of groups that are awake
   // Release 0.6.0.
-  outcomes = 5,      // the log of a shard has what its handlers have done, and no requests
-  agenda_rules = 5,  // sizes in an agenda do not depend on the program, and far timers saturate
+  outcomes = 5,         // the log of a shard has what its handlers have done, and no requests
+  agenda_rules = 5,     // sizes in an agenda do not depend on the program, and far timers saturate
+  member_settings = 5,  // member::never_campaigns and member::data
 
   newest = 5,  // of this release
 };

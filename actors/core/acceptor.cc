@@ -10,6 +10,18 @@ namespace troupe::core {
 
 using reason = refusal_reason;
 
+namespace {
+
+// A log has no entry above the saved vote. A committed vote begins a lease, so a donation makes do
+// with an uncommitted one where the order of votes allows it.
+vote vote_for_writing(const auto& request, const vote& saved, vote_mode mode) {
+  const vote uncommitted{request.session.leader.leader, false};
+  return request.donated_up_to && may_follow(saved, uncommitted, mode) ? uncommitted
+                                                                       : request.session.leader;
+}
+
+}  // namespace
+
 acceptor::acceptor(state recovered, const timing& timing, vote_mode mode, instant now,
                    duration jitter)
     : state_(std::move(recovered)),
@@ -94,17 +106,19 @@ append_reply acceptor::reply_to(const append_request& request, verdict v) const 
 }
 
 // A peer may send anything: a malformed request is refused.
-std::optional<reason> acceptor::malformed(node_id to, const vote& leader, uint64_t cluster) const {
+std::optional<reason> acceptor::malformed(node_id to, const vote& leader, uint64_t cluster,
+                                          log_index donated_up_to) const {
   if (to != state_.id) return reason::misaddressed;
   if (cluster != state_.cluster && state_.cluster != 0) return reason::another_cluster;
   if (!leader.committed || !plausible(leader)) return reason::not_a_leader;
-  if (leader.leader.node == state_.id) return reason::from_self;
+  if (leader.leader.node == state_.id && !donated_up_to) return reason::from_self;
   return std::nullopt;
 }
 
 std::optional<reason> acceptor::malformed(const append_request& request) const {
   const vote& leader = request.session.leader;
-  if (const auto why = malformed(request.to, leader, request.cluster)) return why;
+  if (const auto why = malformed(request.to, leader, request.cluster, request.donated_up_to))
+    return why;
   log_id last = request.previous;
   for (const batch_ptr& b : request.batches) {
     if (b->first_index() != last.index.next()) return reason::gap;
@@ -112,6 +126,23 @@ std::optional<reason> acceptor::malformed(const append_request& request) const {
       return reason::leaders_out_of_order;
     last = b->last();
   }
+  return std::nullopt;
+}
+
+// A donation needs no vote as high as the saved one, since no answer to it counts for a commit. A
+// log that would get this node's vote has each entry that a leader may have committed by this
+// node's acknowledgement (thesis 3.6.1). So taking that log removes none of them.
+std::optional<reason> acceptor::refuses_sender(const vote& writer, log_index donated_up_to,
+                                               instant now) const {
+  if (!donated_up_to)
+    return may_follow(state_.saved, writer, mode_) ? std::nullopt
+                                                   : std::optional(reason::lower_vote);
+  const log_id end{writer.leader, donated_up_to};
+  if (state_.cluster == 0) return reason::another_cluster;
+  if (lease_live(now)) return reason::leader_alive;
+  if (end <= state_.log.last() || end < acknowledged()) return reason::log_behind;
+  if (writer.leader.node == state_.id && exceeds(writer, state_.saved, mode_))
+    return reason::from_self;
   return std::nullopt;
 }
 
@@ -128,12 +159,13 @@ append_decision acceptor::on_append_request(const append_request& request, insta
     return append_refusal{reply_to(request, is_replaced ? verdict::replaced : verdict::failed),
                           reason::another_founding};
   if (is_replaced) return append_refusal{reply_to(request, verdict::replaced), reason::replaced};
-  if (!may_follow(state_.saved, leader, mode_)) {
-    TROUPE_EVENT(debug) << "rejected: " << leader << " is below " << state_.saved;
-    return append_refusal{reply_to(request, verdict::rejected), reason::lower_vote};
+  if (const auto why = refuses_sender(leader, request.donated_up_to, now)) {
+    TROUPE_EVENT(debug) << "rejected: " << leader << ", saved=" << state_.saved << ": " << *why;
+    return append_refusal{reply_to(request, verdict::rejected), *why};
   }
-  if (leader != state_.saved) return save_vote_first{leader};
-  hear_of_leader(now);
+  const auto needed = vote_for_writing(request, state_.saved, mode_);
+  if (exceeds(needed, state_.saved, mode_)) return save_vote_first{needed};
+  if (!request.donated_up_to) hear_of_leader(now);
   cluster_committed_ = std::max(cluster_committed_, request.committed);
   // Purged entries were applied, so they were committed and are the same on every node.
   const bool is_purged = request.previous.index < state_.log.purged().index;
@@ -234,17 +266,18 @@ snapshot_decision acceptor::on_snapshot_request(const snapshot_request& request,
   };
   const vote& leader = request.session.leader;
   const log_id& last = request.snapshot.last;
-  if (const auto why = malformed(request.to, leader, request.cluster))
+  if (const auto why = malformed(request.to, leader, request.cluster, request.donated_up_to))
     return answer(verdict::failed, *why);
   if (!last || leader.leader < last.leader)
     return answer(verdict::failed, reason::impossible_snapshot);
   if (request.incarnation != 0 && request.incarnation != state_.incarnation)
     return answer(verdict::replaced, reason::replaced);
   if (is_foreign(request.founding)) return answer(verdict::failed, reason::another_founding);
-  if (!may_follow(state_.saved, leader, mode_))
-    return answer(verdict::rejected, reason::lower_vote);
-  if (leader != state_.saved) return save_vote_first{leader};
-  hear_of_leader(now);
+  if (const auto why = refuses_sender(leader, request.donated_up_to, now))
+    return answer(verdict::rejected, *why);
+  const auto needed = vote_for_writing(request, state_.saved, mode_);
+  if (exceeds(needed, state_.saved, mode_)) return save_vote_first{needed};
+  if (!request.donated_up_to) hear_of_leader(now);
   if (lacks(last)) return accepted_piece{reply};
   const bool known = last.index < state_.log.purged().index || state_.log.contains(last);
   if (!known) return answer(verdict::failed, reason::contradicts_commit);

@@ -191,7 +191,10 @@ class acceptor {
  private:
   append_reply reply_to(const append_request& request, verdict v) const;
   append_decision accept(const append_request& request);
-  std::optional<refusal_reason> malformed(node_id to, const vote& leader, uint64_t cluster) const;
+  std::optional<refusal_reason> malformed(node_id to, const vote& leader, uint64_t cluster,
+                                          log_index donated_up_to) const;
+  std::optional<refusal_reason> refuses_sender(const vote& writer, log_index donated_up_to,
+                                               instant now) const;
   std::optional<refusal_reason> malformed(const append_request& request) const;
   void hear_of_leader(instant now, duration at_least = {});
   void keep_promise();

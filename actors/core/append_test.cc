@@ -424,5 +424,28 @@ TEST(append_test, a_node_without_a_cluster_takes_the_entries_of_any) {
   EXPECT_EQ(accept(a, from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)})).batches.size(), 1);
 }
 
+// -- donations ------------------------------------------------------------------------------------
+
+TEST(append_test, a_donation_passes_a_greater_vote_but_no_lease_and_is_no_sign_of_a_leader) {
+  auto a = follower(log_of({{one, 4}}), asked(3, 3));
+  auto request = from({two, true}, at(one, 3), {batch_of(two, 4, 4)});
+  request.donated_up_to = log_index(4);
+  EXPECT_EQ(refuse(a, request).verdict, verdict::rejected);
+  const auto later = a.leased_until();
+  EXPECT_EQ(std::get<accepted_append>(a.on_append_request(request, later)).truncate_after,
+            log_index(3));
+  EXPECT_EQ(a.saved(), asked(3, 3));
+  EXPECT_FALSE(a.lease_live(later));
+}
+
+TEST(append_test, a_donation_does_not_replace_a_more_recent_log) {
+  auto a = follower(log_of({{one, 3}, {three, 4}}), {three, true});
+  auto request = from({two, true}, at(one, 3), {batch_of(two, 4, 9)});
+  request.donated_up_to = log_index(9);
+  EXPECT_EQ(std::get<append_refusal>(a.on_append_request(request, a.leased_until())).why,
+            refusal_reason::log_behind);
+  EXPECT_EQ(a.log().last(), at(three, 4));
+}
+
 }  // namespace
 }  // namespace troupe::core

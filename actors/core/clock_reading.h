@@ -9,6 +9,8 @@ namespace troupe::core {
 
 // How far the system's time has moved since the node started, while the steady clock has not.
 struct clock_jumps {
+  static constexpr std::chrono::milliseconds noise{2};  // of the readings
+
   std::chrono::milliseconds suspended{};  // total time for which the machine was suspended
   std::chrono::milliseconds set{};        // sum of the steps by which the clock was set
 };

@@ -21,7 +21,7 @@ bool accepts_transfer(const transfer_request& request, const acceptor& voter,
                               request.leader.leader.node != request.to;
   const bool helps = has_state || voter.log().purged().index < request.purged_without_state;
   return is_from_leader && helps && request.to == voter.id() &&
-         request.last == voter.log().last() && memberships.members().is_voter(request.to) &&
+         request.last == voter.log().last() && memberships.members().may_lead(request.to) &&
          may_campaign(voter, memberships);
 }
 

@@ -205,7 +205,7 @@ node_id leadership::successor(instant now, const std::set<node_id>& among) const
     return std::pair(members().nodes().at(id).priority, durable(id).index);
   };
   for (const node_id id : members().voters()) {
-    const bool asked = id != elected_.leader.node && among.contains(id);
+    const bool asked = id != elected_.leader.node && among.contains(id) && members().may_lead(id);
     if (!asked || !is_alive(id, now) || !durable(id)) continue;
     if (!best || rank(id) > rank(best)) best = id;
   }

@@ -17,7 +17,12 @@ bool lease_rules::on_applied(log_index upto) {
 }
 
 bool lease_rules::allows_read(instant now, instant resumed) const {
-  return !is_void_ && of_.quorum_heard(now) >= resumed && of_.leased(now, drift_);
+  return now < reads_until(now, resumed);
+}
+
+instant lease_rules::reads_until(instant now, instant resumed) const {
+  const bool counts = !is_void_ && of_.quorum_heard(now) >= resumed;
+  return counts ? of_.lease_end(drift_) : instant::min();
 }
 
 std::optional<lease_rules::interval> lease_rules::shown(instant now, instant resumed,

@@ -26,6 +26,8 @@ class lease_rules {
   void on_successor_asked() { is_void_ = true; }
 
   bool allows_read(instant now, instant resumed) const;
+  // The time before which that holds.
+  instant reads_until(instant now, instant resumed) const;
   // The time in which no other leader shows a lease. Each leader first waits until that of the one
   // before must have ended. So a transfer suspends this lease only while it refuses writes.
   std::optional<interval> shown(instant now, instant resumed, bool is_transferring) const;

@@ -28,8 +28,9 @@ std::set<node_id> ids_of(const nodes_by_id& nodes) {
 nodes_by_id with_incarnations_of(const membership& current, nodes_by_id nodes) {
   for (auto& [id, node] : nodes) {
     const auto known = current.directory_of(id);
-    node = {std::move(node.address), known.incarnation, node.priority, known.acknowledged,
-            known.founded};
+    node.incarnation = known.incarnation;
+    node.acknowledged = known.acknowledged;
+    node.founded = known.founded;
   }
   return nodes;
 }
@@ -55,7 +56,8 @@ class draft {
   absl::Status remove_nodes(const nodes_by_id& removed);
   absl::Status replace_nodes(const nodes_by_id& members);
   absl::Status set_quorum(const quorum& next, const nodes_by_id& joining);
-  absl::Status set_priorities(const nodes_by_id& named);
+  template <class T>
+  absl::Status set_field(T member::*field, const nodes_by_id& named);
 
   absl::Status join(const nodes_by_id& joining);
   absl::Status expect_members(const nodes_by_id& named) const;
@@ -86,7 +88,11 @@ absl::Status draft::apply(const member_change& change) {
     case member_change::kind::set_quorum:
       return set_quorum(change.quorum, change.nodes);
     case member_change::kind::set_priorities:
-      return set_priorities(change.nodes);
+      return set_field(&member::priority, change.nodes);
+    case member_change::kind::set_never_campaigns:
+      return set_field(&member::never_campaigns, change.nodes);
+    case member_change::kind::set_data:
+      return set_field(&member::data, change.nodes);
   }
   return refuse_change("unknown change ", static_cast<int>(change.what));
 }
@@ -143,9 +149,10 @@ absl::Status draft::set_quorum(const quorum& next, const nodes_by_id& joining) {
   return absl::OkStatus();
 }
 
-absl::Status draft::set_priorities(const nodes_by_id& named) {
+template <class T>
+absl::Status draft::set_field(T member::*field, const nodes_by_id& named) {
   if (auto status = expect_members(named); !status.ok()) return status;
-  for (const auto& [id, node] : named) nodes_[id].priority = node.priority;
+  for (const auto& [id, node] : named) nodes_[id].*field = node.*field;
   return absl::OkStatus();
 }
 
@@ -214,6 +221,7 @@ absl::StatusOr<membership> goal_of(const membership& current,
   membership goal = std::move(next).result();
   if (goal.voters().empty()) return refuse_change("no voters left");
   if (auto status = goal.check(mode); !status.ok()) return status;
+  if (!goal.has_campaigner()) return refuse_change("no voter is left that campaigns");
   if (auto status = expect_distinct_addresses(goal.nodes()); !status.ok()) return status;
   return membership(goal.configs(), with_incarnations_of(current, goal.nodes()));
 }
@@ -232,6 +240,9 @@ std::optional<membership> next_step(const membership& current, const membership&
   // No node leaves before the goal alone decides.
   auto everybody = nodes;
   everybody.insert(current.nodes().begin(), current.nodes().end());
+  // Nor does a voter stop campaigning, since the new voters may never catch up.
+  for (const auto id : current.voters())
+    everybody[id].never_campaigns &= current.nodes().at(id).never_campaigns;
   const auto may_vote = [&](node_id id) {
     return current.is_voter(id) || (current.contains(id) && ready(id));
   };

@@ -27,9 +27,8 @@
 
 namespace troupe::core {
 
-// Each change reads the address and the priority of the members in `nodes`, never the incarnation.
-// A node needs an address to join. An existing member keeps its address and priority, unless `what`
-// says otherwise.
+// A node joins with the address, priority, `never_campaigns` and data that it has in `nodes`, and
+// needs an address. An existing member keeps all four, unless `what` says otherwise.
 struct member_change {
   enum class kind : uint8_t {
     add_voters = 0,      // `nodes` become voters; new ones join
@@ -41,6 +40,8 @@ struct member_change {
     replace_nodes = 6,   // exactly `nodes` and the voters are members
     set_quorum = 7,      // `quorum` decides, and `nodes` join; former voters: see remove_voters
     set_priorities = 8,  // sets the priorities of `nodes`
+    set_never_campaigns = 9,  // sets or clears that mark of `nodes`
+    set_data = 10,            // sets the data of `nodes`
   };
   kind what = kind::add_voters;
   std::map<node_id, member> nodes;
@@ -64,7 +65,7 @@ struct precondition {
 // remove and add them again; new members have none.
 //
 // Returns kInvalidArgument with the reason when:
-// - no voters are left, or the quorums do not meet,
+// - no voter is left that campaigns, or the quorums do not meet,
 // - a change names a node that is not a member, or that has no address or that of another member,
 // - a change adds or removes single voters, but the quorum is no majority of single nodes (that
 //   takes set_quorum).

@@ -227,7 +227,7 @@ TEST(member_change_test, what_makes_no_sense_at_all_is_refused) {
               std::string::npos);
   EXPECT_EQ(outcome(membership(), {{kind::add_voters, known({1}), {}}}),
             "there is no membership yet");
-  EXPECT_EQ(outcome(five(), {{kind(9), known({1}), {}}}), "unknown change 9");
+  EXPECT_EQ(outcome(five(), {{kind(99), known({1}), {}}}), "unknown change 99");
 }
 
 TEST(member_change_test, a_goal_can_follow_when_its_ready_nodes_can_both_elect_and_commit) {
@@ -239,6 +239,24 @@ TEST(member_change_test, a_goal_can_follow_when_its_ready_nodes_can_both_elect_a
     EXPECT_FALSE(follows(voters, 2)) << voters;
     EXPECT_TRUE(follows(voters, 3)) << voters;
   }
+}
+
+TEST(member_change_test, a_goal_keeps_a_voter_that_campaigns_and_so_does_each_step) {
+  const member_change bar{kind::set_never_campaigns, {{node_id(1), {.never_campaigns = true}}}};
+  const auto alone = five(majority({1}));
+  EXPECT_EQ(outcome(alone, {bar}), "no voter is left that campaigns");
+  const auto goal = goal_after(alone, {bar, {kind::add_voters, known({2})}});
+  EXPECT_FALSE(goal.may_lead(node_id(1)));
+  EXPECT_TRUE(next_step(alone, goal, [](node_id) { return true; })->may_lead(node_id(1)));
+}
+
+TEST(member_change_test, the_data_of_all_members_together_is_bounded) {
+  member_change joining{kind::add_nodes};
+  for (uint64_t id = 100; id < 164; ++id)
+    joining.nodes[node_id(id)] = {.address = std::to_string(id), .data = std::string(1024, 'x')};
+  const auto full = goal_after(five(), {joining});
+  EXPECT_NE(outcome(full, {{kind::set_data, {{node_id(1), {.data = "x"}}}}}).find("too large"),
+            std::string::npos);
 }
 
 }  // namespace

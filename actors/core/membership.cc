@@ -8,6 +8,23 @@
 #include "proto/utf8.h"
 
 namespace troupe::core {
+namespace {
+
+// The membership is in each status and in the header of each snapshot.
+absl::Status check_member_data(const std::map<node_id, member>& nodes) {
+  constexpr size_t max_total_bytes = 64 << 10;
+  size_t total = 0;
+  for (const auto& [id, node] : nodes) {
+    total += node.data.size();
+    if (node.data.size() > member::max_data_bytes || total > max_total_bytes)
+      return absl::InvalidArgumentError(
+          absl::StrCat("membership: the data of node ", id.value, " is too large; a node may have ",
+                       member::max_data_bytes, " bytes, and all together ", max_total_bytes));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
 
 membership::membership(std::vector<quorum> configs, std::map<node_id, member> nodes)
     : configs_(std::move(configs)), nodes_(std::move(nodes)) {}
@@ -50,6 +67,16 @@ bool membership::is_voter(node_id id) const {
   return std::ranges::any_of(configs_, [id](const quorum& q) { return q.contains(id); });
 }
 
+bool membership::may_lead(node_id id) const {
+  const bool is_marked = contains(id) && nodes_.at(id).never_campaigns;
+  return is_voter(id) && (!is_marked || !has_campaigner());
+}
+
+bool membership::has_campaigner() const {
+  return std::ranges::any_of(
+      nodes_, [this](const auto& n) { return !n.second.never_campaigns && is_voter(n.first); });
+}
+
 std::set<node_id> membership::voters() const {
   std::set<node_id> all;
   for (const auto& config : configs_) all.merge(config.voters());
@@ -90,7 +117,7 @@ absl::Status membership::check(vote_mode mode) const {
     if (!is_utf8(node.address))
       return absl::InvalidArgumentError(
           absl::StrCat("membership: the address of node ", id.value, " is not UTF-8"));
-  return absl::OkStatus();
+  return check_member_data(nodes_);
 }
 
 std::ostream& operator<<(std::ostream& out, const membership& m) {

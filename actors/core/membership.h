@@ -41,7 +41,14 @@ struct member {
   // since when it is at this address. 0: it never was. `moved`: it was not found there yet.
   static constexpr log_time moved{UINT64_MAX};
   log_time founded = {};
+  // It votes and counts for commits, but does not lead; see membership::may_lead.
+  bool never_campaigns = false;
+  // Any bytes of the program, such as a zone or the address of its own service.
+  static constexpr size_t max_data_bytes = 1024;
+  std::string data = {};
 
+  // Whether it needs cluster_version::member_settings.
+  bool has_settings() const { return never_campaigns || !data.empty(); }
   bool operator==(const member&) const = default;
 };
 
@@ -71,6 +78,10 @@ class membership {
   bool empty() const { return configs_.empty(); }
   bool joint() const { return configs_.size() > 1; }
   bool is_voter(node_id id) const;
+  // True for a voter without `never_campaigns`. If all voters have that mark, as after a recovery
+  // or on the way to other voters, it does not count.
+  bool may_lead(node_id id) const;
+  bool has_campaigner() const;
   bool contains(node_id id) const { return nodes_.contains(id); }
   // 0 also when `id` is not a member.
   uint64_t incarnation_of(node_id id) const;
@@ -91,8 +102,8 @@ class membership {
   // The least value of quorum::held_by in all configs.
   uint64_t held_by(quorum_kind kind, absl::FunctionRef<uint64_t(node_id)> value) const;
 
-  // Ok when every config is valid, every voter has an address, and all ids are ≥ 1; else
-  // kInvalidArgument with the reason.
+  // Ok when every config is valid, every voter has an address, the data fits, and all ids are ≥ 1;
+  // else kInvalidArgument with the reason.
   absl::Status check(vote_mode mode) const;
 
   // 0 unless the membership comes from the log. Comparisons ignore it.

@@ -80,6 +80,9 @@ struct append_request {
   bool sleep = false;                     // no further heartbeat may come (sleep.h)
   group_id group = {};
   founding_id founding = {};  // as in vote_request
+  // Not 0: the sender is a voter that never campaigns, and gives its log away. The log ends here,
+  // with an entry of the session's leader (acceptor::refuses_sender).
+  log_index donated_up_to = {};
 
   // What the sender knows of the follower's data directory.
   known_directory directory() const { return {incarnation, acknowledged, founded}; }
@@ -137,7 +140,8 @@ struct snapshot_request {
   std::string bytes;
   uint64_t length = 0;  // of `bytes` before zstd compressed them; 0: they are not compressed
   group_id group = {};
-  founding_id founding = {};  // as in vote_request
+  founding_id founding = {};     // as in vote_request
+  log_index donated_up_to = {};  // as in append_request
 };
 
 struct snapshot_reply {

@@ -44,6 +44,12 @@ bool roster::may_stand(node_id id, log_index committed) const {
   return false;
 }
 
+bool roster::never_campaigns(node_id id) const {
+  const auto last = std::ranges::find_if(in_force_.rbegin(), in_force_.rend(),
+                                         [id](const auto& one) { return one.second.is_voter(id); });
+  return last != in_force_.rend() && !last->second.may_lead(id);
+}
+
 bool roster::names(node_id id, uint64_t incarnation) const {
   return std::ranges::any_of(
       in_force_, [&](const auto& at) { return at.second.incarnation_of(id) == incarnation; });

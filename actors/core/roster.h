@@ -24,6 +24,8 @@ class roster {
   // does not count (thesis 4.2.2). There can be several such memberships: a change that is
   // cancelled leaves two.
   bool may_stand(node_id id, log_index committed) const;
+  // Whether the last membership in which the node votes keeps it from leading.
+  bool never_campaigns(node_id id) const;
 
   // Whether any membership names the node with this data directory. Such a node has not forgotten
   // what it promised.

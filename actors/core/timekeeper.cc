@@ -7,6 +7,9 @@
 
 namespace troupe::core {
 
+// Keeps far dates from overflowing an instant.
+constexpr uint64_t longest_wait_ms = 86'400'000;
+
 // Until the machine says otherwise, something of earlier leaders may be due at any moment.
 timekeeper::timekeeper(const leadership& protocol, const version_offers& offers, const options& o,
                        const clock_reading& reading)
@@ -74,7 +77,7 @@ log_time timekeeper::seal_at(log_time time) {
 // -- this node's own clock ------------------------------------------------------------------------
 
 void timekeeper::on_reading(const clock_reading& reading) {
-  constexpr std::chrono::milliseconds noise(2);
+  constexpr auto noise = clock_jumps::noise;
   const auto before = std::exchange(last_jumps_, reading.since_start);
   const auto suspended = reading.since_start.suspended - before.suspended;
   const bool was_suspended = suspended > noise;
@@ -108,11 +111,18 @@ bool timekeeper::compare_clocks(const clock_reading& reading) {
 
 bool timekeeper::is_due(instant now) const { return due_ && due_ <= clock_.at(now); }
 
-// The shortest wait keeps a leader from spinning that can write nothing now. The longest keeps far
-// dates from overflowing an instant.
+// The log's time is rounded down, so its present millisecond may be all but over.
+instant timekeeper::undue_until(instant now) const {
+  if (!due_) return instant::max();
+  if (is_due(now)) return instant::min();
+  return now + std::chrono::milliseconds(
+                   std::min(due_.value - clock_.at(now).value, longest_wait_ms) - 1);
+}
+
+// The shortest wait keeps a leader from spinning that can write nothing now.
 std::optional<instant> timekeeper::next_look(instant now) const {
   if (!due_) return std::nullopt;
-  constexpr uint64_t shortest_wait_ms = 10, longest_wait_ms = 86'400'000;
+  constexpr uint64_t shortest_wait_ms = 10;
   const auto time = clock_.at(now);
   const uint64_t left = due_ > time ? due_.value - time.value : 0;
   return now + std::chrono::milliseconds(std::clamp(left, shortest_wait_ms, longest_wait_ms));

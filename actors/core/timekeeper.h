@@ -67,6 +67,7 @@ class timekeeper {
   // The steady clock may have stood still just before this time, so older answers of followers say
   // nothing about the present.
   instant resumed() const { return resumed_; }
+  const clock_jumps& known_jumps() const { return last_jumps_; }
   // No batch has been sealed since a suspension, so followers and alarms have the old time.
   bool is_untold() const { return is_untold_; }
 
@@ -87,6 +88,8 @@ class timekeeper {
   log_time due() const { return due_; }
   // Whether the machine must be told the time before it answers anybody.
   bool is_due(instant now) const;
+  // Nothing is due before this time.
+  instant undue_until(instant now) const;
   // When to ask is_due again; empty if nothing is due.
   std::optional<instant> next_look(instant now) const;
   // The last entry that tells the machine the time.

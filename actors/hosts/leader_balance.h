@@ -34,7 +34,7 @@ class leader_balance {
     node_id best;
     for (const auto& [id, taker] : takers_) {
       const bool is_eligible =
-          members.is_voter(id) && !absent.contains(id) &&
+          members.may_lead(id) && !absent.contains(id) &&
           members.nodes().at(id).priority >= members.nodes().at(self_).priority;
       if (is_eligible && (!best || taker.leads < takers_.at(best).leads)) best = id;
     }

@@ -183,8 +183,8 @@ _REPLICATION = [
         why = "It can overwrite what its successor has committed.",
         file = _ACCEPTOR,
         edits = [(
-            "!may_follow(state_.saved, leader, mode_)) {",
-            "!BUG && !may_follow(state_.saved, leader, mode_)) {",
+            "now)) {\n    TROUPE_EVENT(debug) << \"rejected",
+            "now); why && !BUG) {\n    TROUPE_EVENT(debug) << \"rejected",
         )],
         checks = {"core": "append_test.the_leader_of_an_older_vote_is_told_the_promise"},
     ),
@@ -192,7 +192,10 @@ _REPLICATION = [
         name = "append_before_saving_the_leaders_vote",
         why = "The node goes on to accept the entries of an older leader.",
         file = _ACCEPTOR,
-        edits = [("}\n  if (leader != state_.saved)", "}\n  if (!BUG && leader != state_.saved)")],
+        edits = [(
+            "}\n  const auto needed =",
+            "}\n  const auto needed = BUG ? state_.saved :",
+        )],
         checks = {"core": "append_test.the_vote_of_a_new_leader_is_saved_before_its_entries"},
     ),
     dict(
@@ -421,6 +424,13 @@ _READS = [
         in_ci = True,
     ),
     dict(
+        name = "share_a_lease_without_its_end",
+        why = "A thread would read at a leader that another has replaced.",
+        file = "actors/protocol/leader/reads.cc",
+        edits = [_swap("lease_.reads_until(at, clock_.resumed())", "instant::max()")],
+        checks = {"simulation": "--first=1"},
+    ),
+    dict(
         name = "lease_from_the_answer",
         why = "The lease counts from when the request was sent (thesis 6.4.1).",
         file = "actors/protocol/leader/replicator.cc",
@@ -489,7 +499,7 @@ _READS = [
         name = "trust_the_lease_after_a_suspension",
         why = "The steady clock stood still while another leader was elected.",
         file = "actors/protocol/leader/reads.cc",
-        edits = [_swap("clock_.resumed()", "instant()")],
+        edits = [("now(), clock_.resumed()", "now(), BUG ? instant() : clock_.resumed()")],
         checks = {"scenes": "time_test.a_lease_does_not_outlast_a_suspension_or_a_clock_that_jumps_forward"},
     ),
     dict(
@@ -579,7 +589,7 @@ _SNAPSHOTS = [
         name = "take_the_snapshot_of_a_deposed_leader",
         why = "The node breaks its promise to a newer leader.",
         file = _ACCEPTOR,
-        edits = [_skip("return answer(verdict::rejected, reason::lower_vote);")],
+        edits = [_skip("return answer(verdict::rejected, *why);")],
         checks = {"core": "snapshot_request_test.it_is_judged_by_the_rules_of_an_append"},
     ),
     dict(

@@ -234,6 +234,23 @@ class ChangeTest(unittest.TestCase):
         self.assertEqual(code, ctl.REFUSED, said)
         self.assertEqual(ctl.members(leader)['priorities'], {'2': 5})
 
+    def test_a_voter_that_never_campaigns_passes_on_what_only_it_has(self):
+        leader = nodes.await_leader(self.nodes)
+        near, far = (n for n in self.nodes if n is not leader)
+        nodes.await_until('the mark', lambda: ctl.run(
+            near.raft_port, 'set-campaigns', far.number, 'off')[0] == 0)
+        ctl.do(near, 'set-data', far.number, 'far\n')
+        self.assertIn(r"never campaigns, data 'far\n'", ctl.do(near, 'members'))
+        near.kill()
+        write(leader, 'last', 'x')
+        leader.kill()
+        near.start()
+        self.assertIs(nodes.await_leader([near, far]), near)
+        self.assertEqual(near.call('GET', 'last'), 'x')
+        members = ctl.members(near)
+        self.assertEqual((members['never_campaign'], members['data']),
+                         ([int(far.number)], {far.number: 'far\n'}))
+
 
 class QuorumTest(unittest.TestCase):
 

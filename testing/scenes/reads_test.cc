@@ -366,5 +366,51 @@ TEST_F(reads_test, what_a_node_without_a_leader_refuses_never_happened) {
     EXPECT_EQ(s.write(leader_, 5s).code, raft_errc::not_leader);  // the judge checks the rest
 }
 
+// -- in the caller's thread -----------------------------------------------------------------------
+
+TEST_F(reads_test, a_thread_reads_without_a_message_only_at_the_leader_and_within_its_lease) {
+  auto& s = play(3);
+  raft node = s.nodes().handle_of(leader_);
+  EXPECT_EQ(node.try_lease_read(), node.metrics().committed);
+  EXPECT_EQ(node.ensure_linearizable(1s, read_mode::lease).wait_for(0s), std::future_status::ready);
+  EXPECT_FALSE(s.nodes().handle_of(a_follower()).try_lease_read());
+  s.nodes().freeze(leader_, true);
+  s.run_for(s.timing().lease());
+  EXPECT_FALSE(node.try_lease_read());
+}
+
+TEST_F(reads_test, a_thread_does_not_read_a_machine_that_lacks_a_committed_write) {
+  auto& s = play(3);
+  s.nodes().hang_machine(leader_, true);
+  s.begin_write(leader_);
+  ASSERT_TRUE(s.run_until([&] { return s.applied_at(a_follower()) == 2; }, 1s));
+  EXPECT_FALSE(s.nodes().handle_of(leader_).try_lease_read());
+}
+
+TEST_F(reads_test, a_thread_notices_a_jump_of_the_clock_before_the_leader_does) {
+  auto& s = play(3);
+  for (const auto jump : {&cluster::resume, &cluster::set_clock}) {
+    (s.nodes().*jump)(leader_, 10s);
+    EXPECT_FALSE(s.nodes().handle_of(leader_).try_lease_read());
+    s.run_for(1s);
+    EXPECT_TRUE(s.nodes().handle_of(leader_).try_lease_read());
+  }
+}
+
+TEST_F(reads_test, a_thread_does_not_read_once_work_is_due_or_the_node_has_stopped) {
+  auto& s = play(1, {.remind_after_ms = 1000});
+  raft node = s.nodes().handle_of(leader_);
+  s.nodes().freeze(leader_, true);
+  EXPECT_TRUE(node.try_lease_read());
+  s.run_for(1s);
+  EXPECT_FALSE(node.try_lease_read());
+  s.nodes().freeze(leader_, false);
+  s.run_for(100ms);
+  EXPECT_TRUE(node.try_lease_read());
+  s.nodes().kill(leader_);
+  s.run_for(100ms);
+  EXPECT_FALSE(node.try_lease_read());
+}
+
 }  // namespace
 }  // namespace troupe::sim

@@ -30,7 +30,9 @@ std::vector<core::membership> in_force(const cluster& c, const world& w) {
 }
 
 bool is_quorum(const core::membership& m, const auto& present) {
-  return m.satisfied(core::quorum_kind::read, present) &&
+  const auto can_lead = [&](node_id id) { return m.may_lead(id) && present(id); };
+  return std::ranges::any_of(m.voters(), can_lead) &&
+         m.satisfied(core::quorum_kind::read, present) &&
          m.satisfied(core::quorum_kind::write, present);
 }
 

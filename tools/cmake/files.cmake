@@ -214,6 +214,7 @@ set(troupe_library_units
     actors/protocol/server/following.cc
     actors/protocol/server/founder.cc
     actors/protocol/server/log_compactor.cc
+    actors/protocol/server/log_donor.cc
     actors/protocol/server/log_relay.cc
     actors/protocol/server/log_repairer.cc
     actors/protocol/server/request_router.cc
@@ -729,6 +730,7 @@ set(troupe_headers
   "actors/protocol/context/node_share.h"
   "actors/protocol/context/progress_log.h"
   "actors/protocol/context/pulse_table.h"
+  "actors/protocol/context/read_lease.h"
   "actors/protocol/context/replica_context.h"
   "actors/protocol/context/settings.h"
   "actors/protocol/context/shared_facts.h"
@@ -832,6 +834,7 @@ set(troupe_headers
   "actors/protocol/server/growing_timeout.h"
   "actors/protocol/server/jitter.h"
   "actors/protocol/server/log_compactor.h"
+  "actors/protocol/server/log_donor.h"
   "actors/protocol/server/log_relay.h"
   "actors/protocol/server/log_repairer.h"
   "actors/protocol/server/machine_feed.h"

@@ -98,6 +98,7 @@ class manager {
     generation_ = generation;
     seen_index_ = m.applied;
     takes_wishes_ = m.members.version() >= version_with_wishes;
+    system_members_ = m.members;
     read question;
     question.queries.add("");
     ask_system_group(question, [this] {
@@ -145,7 +146,7 @@ class manager {
     constexpr int passes_to_connect = 4;
     const auto missed_by = [&](node_id id) {
       const auto& h = cluster.hosts.at(id);
-      return h.life == liveness::up ? h.unreached.size() : SIZE_MAX;
+      return h.life == liveness::up && system_members_.may_lead(id) ? h.unreached.size() : SIZE_MAX;
     };
     const auto own = std::ranges::find(cluster.groups, system_group, &group_state::name);
     if (own == cluster.groups.end() || own->voters.empty()) return;
@@ -275,6 +276,7 @@ class manager {
 
   handle::pointer self_;
   const host_parts host_;
+  core::membership system_members_;
   host_asker hosts_{self_, host_};
   move_runner runner_{self_, hosts_};
   group_jobs jobs_{host_};

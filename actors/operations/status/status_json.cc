@@ -26,11 +26,16 @@ json members(const core::membership& m) {
     if (node.priority != 0) priorities[std::to_string(id.value)] = node.priority;
     if (node.incarnation != 0) registered.push_back(id.value);
   }
-  return {{"configs", configs},
-          {"learners", learners},
-          {"addresses", addresses},
-          {"priorities", priorities},
-          {"registered", registered}};
+  json all = {{"configs", configs},
+              {"learners", learners},
+              {"addresses", addresses},
+              {"priorities", priorities},
+              {"registered", registered}};
+  for (const auto& [id, node] : m.nodes()) {
+    if (node.never_campaigns) all["never_campaign"].push_back(id.value);
+    if (!node.data.empty()) all["data"][std::to_string(id.value)] = node.data;
+  }
+  return all;
 }
 
 json progress(const snapshot_progress& p) { return {{"bytes", p.bytes}, {"size", p.size}}; }

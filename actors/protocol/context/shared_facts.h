@@ -6,6 +6,7 @@
 #include <atomic>
 #include <mutex>
 
+#include "actors/protocol/context/read_lease.h"
 #include "proto/ids.h"
 
 namespace troupe {
@@ -45,14 +46,10 @@ struct machine_progress {
 // Written by the leader actor. The server needs the commit index when it deposes that actor, which
 // is before the actor's last message arrives.
 struct leader_progress {
-  // Only raises the commit index, since a deposed leader actor may still run when the next one has
-  // begun.
-  void commit(log_index upto) {
-    for (auto known = committed.load(); known < upto;)
-      if (committed.compare_exchange_weak(known, upto)) return;
-  }
+  void commit(log_index upto) { raise_index(committed, upto); }
 
   std::atomic<log_index> committed{};
+  read_lease lease;
 };
 
 // Each type has its own cache line, since the writers run in different threads.

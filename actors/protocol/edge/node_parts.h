@@ -5,6 +5,8 @@
 
 #include "actors/node_config.h"
 #include "actors/protocol/board/observed.h"
+#include "actors/protocol/context/shared_facts.h"
+#include "actors/protocol/context/wall_clock.h"
 #include "actors/protocol/edge/exits.h"
 #include "actors/protocol/edge/extensions.h"
 #include "actors/protocol/edge/intake.h"
@@ -29,6 +31,8 @@ struct node_parts {
   std::shared_ptr<intakes> inputs;
   std::shared_ptr<observed> board;
   troupe::exits exits = troupe::exits();  // of all the node's actors
+  std::shared_ptr<const shared_facts> facts = std::make_shared<shared_facts>();
+  wall_clock clock{instant()};
   slots asked = slots(0);
   extensions program = {};
 };

@@ -158,11 +158,24 @@ void raft::read(std::string_view query, callback done, read_mode mode, duration 
   push(*p, p->inputs->reads, query, {{}, mode, deadline}, std::move(done), {}, traceparent);
 }
 
+std::optional<log_index> raft::try_lease_read() const {
+  const auto& leader = p_->facts->leader;
+  if (!leader.lease.is_granted()) return std::nullopt;
+  const auto min_applied = leader.lease.min_applied(p_->clock.read(p_->system->clock().now()));
+  if (!min_applied) return std::nullopt;
+  const auto index = std::max(*min_applied, leader.committed.load());
+  return p_->facts->machine.applied.load() >= index ? std::optional(index) : std::nullopt;
+}
+
 // Sends an empty read. Its outcome names the index that includes every acknowledged write, and this
 // node waits until its machine has applied as much.
 std::future<result<log_index>> raft::ensure_linearizable(duration deadline, read_mode how) {
   auto promise = std::make_shared<std::promise<result<log_index>>>();
   auto future = promise->get_future();
+  if (const auto index = how == read_mode::lease ? try_lease_read() : std::nullopt) {
+    promise->set_value({raft_errc::none, *index});
+    return future;
+  }
   const bool valid = how == read_mode::linearizable || how == read_mode::lease;
   if (!valid || p_->board->ended()) {
     promise->set_value({valid ? p_->board->why_ended() : raft_errc::invalid, {}});

@@ -30,6 +30,7 @@ void leader::on_report(const acked& m, instant at) {
 void leader::on_forgot(const forgot& m) {
   if (!followers_.current(m.from, m.session)) return;
   protocol_.forget(m.from, m.replaced);
+  share_lease();
   if (m.replaced) members_.on_replaced(m.from);
 }
 
@@ -55,7 +56,8 @@ caf::result<admin_reply> leader::on_admin(const admin_request& m) {
   const admin_answer answer = [to = route::of_current(self_, dropped)](admin_reply reply) {
     to.deliver_in(nullptr, std::move(reply));
   };
-  const membership_change::activity activity{!gathering_.empty(), static_cast<bool>(transfer())};
+  const membership_change::activity activity{!gathering_.empty(), static_cast<bool>(transfer()),
+                                             now()};
   const auto* new_version = std::get_if<switch_version>(&m.command);
   if (std::holds_alternative<abort_change>(m.command)) {
     members_.on_abort(activity, answer);
@@ -188,6 +190,7 @@ void leader::watch() {
 
 // Updates the board (observed.h). The server clears this part when the leadership is over.
 void leader::publish() {
+  share_lease();
   published_ = now();
   const auto acked = protocol_.quorum_heard(published_);
   const auto peers = followers_.actors();

@@ -92,6 +92,7 @@ void leader::begin() {
 }
 
 leader::~leader() {
+  shared_lease().revoke();
   caf::anon_send(options_.server, led{protocol_.committed(), clock_.known_offset()});
   for (auto& b : uncommitted_)
     for (auto& c : b.claims) c.to.deliver_at_end(outcome{c.id, raft_errc::outcome_unknown});
@@ -104,6 +105,8 @@ void leader::end(raft_errc why) {
   TROUPE_EVENT(info) << "node " << node().id << " steps down as the leader of term "
                      << options_.elected.leader.in << ": " << to_string(why);
   if (why == raft_errc::quorum_lost) why_refused_ = why;
+  has_ended_ = true;
+  share_lease();
   self_->quit(make_error(why));
 }
 
@@ -290,6 +293,7 @@ log_id leader::write_membership(const core::membership& next) {
   TROUPE_CHECK(!gathering_.has_entries(), "a membership is the only entry of its batch");
   TROUPE_CHECK(next.version() >= protocol_.members().version(),
                "a leader never lowers the cluster version");
+  shared_lease().revoke();  // it rests on the old quorum
   gathering_.add_entry(encode_membership(next));
   seal(batch_kind::membership);
   const auto at = protocol_.last().last;
@@ -321,6 +325,7 @@ void leader::tell_time() {
   else
     seal(batch_kind::commands);
   clock_.on_told();
+  share_lease();
   space_.on_time_told();
 }
 
@@ -356,6 +361,7 @@ void leader::commit(std::optional<log_index> committed, instant now) {
   if (!committed) return;
   // Whoever sees that this node serves must find the offset.
   if (!clock_.known_offset()) clock_.compare_clocks();
+  shared_lease().revoke();  // until the machine has said what is due after this
   node().facts->leader.commit(*committed);
   node().board->post_committed(*committed);
   followers_.on_commit(protocol_);
@@ -404,6 +410,7 @@ void leader::on_applied(const applied& m) {
   clock_.on_applied(m);
   if (lease_.on_applied(m.upto)) publish();
   evaluations_.on_applied(m.upto);
+  share_lease();
   evaluator_.advance();
 }
 

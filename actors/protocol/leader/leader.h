@@ -107,6 +107,8 @@ class leader {
   void start_round();
   void confirm_reads();
   void release_reads();
+  void share_lease();
+  read_lease& shared_lease() const { return node().facts->leader.lease; }
 
   // -- for the parts (duties.cc) --
   void on_report(const acked& m, instant at);
@@ -165,6 +167,7 @@ class leader {
   std::optional<sleep_control> sleep_;
   alarm watch_;
   instant published_;
+  bool has_ended_ = false;
   // At the end, the answer to writes that were never appended and to reads that were not answered.
   raft_errc why_refused_ = raft_errc::not_leader;
 };

@@ -50,6 +50,9 @@ class leader_clock : leader_part {
   // These are as in core::timekeeper.
   bool is_right() const { return time_.is_right(); }
   bool is_due() const { return time_.is_due(now()); }
+  log_time due() const { return time_.due(); }
+  instant undue_until(instant at) const { return time_.undue_until(at); }
+  const core::clock_jumps& known_jumps() const { return time_.known_jumps(); }
   bool is_untold() const { return time_.is_untold(); }
   node_id member_without_time() const { return time_.member_without_time(); }
   log_index told_at() const { return time_.told_at(); }

@@ -27,6 +27,8 @@ bool leadership_transfer::on_order(node_id to, bool members_change, instant now,
     return refuse(raft_errc::change_in_progress, "a membership change is in progress");
   if (to && !protocol_.members().is_voter(to))
     return refuse(raft_errc::not_allowed, absl::StrCat("node ", to.value, " is no voter"));
+  if (to && !protocol_.members().may_lead(to))
+    return refuse(raft_errc::not_allowed, absl::StrCat("node ", to.value, " never campaigns"));
   if (directories_.is_replaced(to)) return reply(refusal_of_replaced(node_.id, to));
   if (!to) to = protocol_.successor(now);
   if (!to) return refuse(raft_errc::not_ready, "no other voter answers");

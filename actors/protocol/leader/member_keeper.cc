@@ -36,7 +36,7 @@ bool member_keeper::write_first_entry() {
 }
 
 // Registers new data directories, takes the next step of a change, finishes one that an earlier
-// leader began, and steps down when this node is no voter any more.
+// leader began, and steps down when this node may not lead any more.
 void member_keeper::tend() {
   announce_founding();
   register_incarnations();
@@ -44,7 +44,8 @@ void member_keeper::tend() {
   if (change_ || !protocol_.settled() || leader_.transfer()) return;
   if (change_.leave_joint()) {
     start_change();
-  } else if (!protocol_.members().is_voter(node().id)) {
+  } else if (!protocol_.members().is_voter(node().id) ||
+             (!protocol_.members().may_lead(node().id) && protocol_.successor(now()))) {
     leader_.step_down();
   } else {
     register_starts();
@@ -71,7 +72,7 @@ bool member_keeper::undo_joint() {
 }
 
 void member_keeper::on_time() {
-  if (change_.on_time(now())) tend();
+  if (change_.on_time(now()) || !protocol_.members().may_lead(node().id)) tend();
 }
 
 void member_keeper::start_change() {

@@ -35,6 +35,26 @@ std::optional<admin_reply> membership_change::refusal(const change_members& orde
   return std::nullopt;
 }
 
+// A leader of an older release would drop the settings. New voters catch up before they vote.
+std::string membership_change::obstacle_to_settings(const core::membership& goal,
+                                                    instant now) const {
+  const auto has_settings = [](const core::membership& m) {
+    return std::ranges::any_of(m.nodes(), [](const auto& n) { return n.second.has_settings(); });
+  };
+  const auto& members = protocol_.members();
+  if (has_settings(goal) && !has_settings(members) &&
+      members.version() < cluster_version::member_settings)
+    return "this requires cluster version 5; upgrade all members first";
+  const auto voters = goal.voters();
+  const auto may_lead = [&](node_id id) { return goal.may_lead(id); };
+  const auto can_lead = [&](node_id id) {
+    return may_lead(id) && (!members.is_voter(id) || protocol_.answers(id, now));
+  };
+  return std::ranges::all_of(voters, may_lead) || std::ranges::any_of(voters, can_lead)
+             ? ""
+             : "none of the voters that would still campaign answers";
+}
+
 bool membership_change::on_order(const change_members& order, activity leader, instant deadline,
                                  const admin_answer& answer) {
   if (auto refused = refusal(order, leader)) {
@@ -44,6 +64,10 @@ bool membership_change::on_order(const change_members& order, activity leader, i
   auto goal = core::goal_of(protocol_.members(), order.changes, order.retain, node_.config.mode);
   if (!goal.ok()) {
     answer({raft_errc::invalid, {}, {}, std::string(goal.status().message())});
+    return false;
+  }
+  if (auto why = obstacle_to_settings(*goal, leader.now); !why.empty()) {
+    answer({raft_errc::not_allowed, node_.id, {}, std::move(why)});
     return false;
   }
   begin(*std::move(goal), deadline, answer);

@@ -19,6 +19,7 @@ class membership_change {
   struct activity {
     bool has_unsealed_commands = false;
     bool is_transferring = false;
+    instant now;
   };
 
   // Says why a node that has caught up must still not become a voter; empty: it may.
@@ -63,6 +64,7 @@ class membership_change {
     span_ptr span = {};
   };
 
+  std::string obstacle_to_settings(const core::membership& goal, instant now) const;
   std::optional<admin_reply> refusal(const change_members& order, activity leader) const;
   void begin(core::membership goal, instant deadline, admin_answer answer);
   void end(raft_errc code, std::string why);

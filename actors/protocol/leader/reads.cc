@@ -37,6 +37,17 @@ caf::result<outcome> leader::on_read(const read& m) {
   return caf::delegated<outcome>{};
 }
 
+// Call it whenever the lease or the time of the next due work may have become earlier. While work
+// is pending, any entry that is not applied may be the one that does it.
+void leader::share_lease() {
+  if (has_ended_ || !relief_.has_state() || evaluations_.applied() < protocol_.committed())
+    return shared_lease().revoke();
+  const auto at = now();
+  const auto told = clock_.due() ? protocol_.last().last.index : clock_.told_at();
+  shared_lease().renew(std::min(lease_.reads_until(at, clock_.resumed()), clock_.undue_until(at)),
+                       std::max(protocol_.first_own(), told), clock_.known_jumps());
+}
+
 void leader::await_round(query q) {
   if (reads_.add(std::move(q)) && !std::exchange(seal_wanted_, true))
     self_->send(self_, seal_now{});

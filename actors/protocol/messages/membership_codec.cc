@@ -59,12 +59,15 @@ void to_proto(node_id id, const core::member& member, proto::Membership::Node* o
   // Absent while it is empty: the bytes of the first membership identify the cluster.
   if (member.acknowledged) wire::put(member.acknowledged, out->mutable_acknowledged());
   out->set_founded(member.founded.value);
+  out->set_never_campaigns(member.never_campaigns);
+  out->set_data(member.data);
 }
 
 std::pair<node_id, core::member> from_proto(const proto::Membership::Node& message) {
   return {node_id(message.id()),
           {message.address(), message.incarnation(), message.priority(),
-           wire::get(message.acknowledged()), log_time(message.founded())}};
+           wire::get(message.acknowledged()), log_time(message.founded()),
+           message.never_campaigns(), message.data()}};
 }
 
 proto::Membership to_proto(const core::membership& members) {

@@ -125,6 +125,7 @@ parts encode(const core::append_request& m) {
     put(write.context, out->mutable_context());
   }
   h.set_use_reserve(m.use_reserve);
+  h.set_donated_up_to(m.donated_up_to.value);
   h.set_group(m.group.value);
   h.set_sleep(m.sleep);
   h.set_founding(m.founding.value);
@@ -149,6 +150,7 @@ bool decode(received bytes, core::append_request& m) {
   m.time_offset = offset_of(h.time_offset());
   if (h.time_offset_unknown()) m.time_offset.reset();
   m.use_reserve = h.use_reserve();
+  m.donated_up_to = log_index(h.donated_up_to());
   m.traces.clear();
   for (const auto& write : h.traces())
     m.traces.push_back({get(write.batch()), get(write.context())});

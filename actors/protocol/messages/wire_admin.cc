@@ -6,7 +6,7 @@
 
 namespace troupe::wire {
 
-constexpr auto last_kind = core::member_change::kind::set_priorities;
+constexpr auto last_kind = core::member_change::kind::set_data;
 // A longer list of changes or nodes is refused.
 constexpr int most_items = 4096;
 
@@ -26,8 +26,20 @@ bool get(const proto::MemberChange& in, core::member_change& change) {
   return quorum.has_value();
 }
 
+// An older release would ignore the settings of a node that joins, but refuses an unknown kind.
+void keep_from_older_releases(const change_members& m, proto::ChangeMembers* out) {
+  using kind = core::member_change::kind;
+  bool has_settings = false;
+  for (const auto& change : m.changes) {
+    if (change.what > kind::set_priorities) return;
+    for (const auto& [id, node] : change.nodes) has_settings |= node.has_settings();
+  }
+  if (has_settings) put(core::member_change{kind::set_data}, out->add_changes());
+}
+
 void put(const change_members& m, proto::ChangeMembers* out) {
   for (const auto& change : m.changes) put(change, out->add_changes());
+  keep_from_older_releases(m, out);
   out->set_retain(m.retain);
   if (m.only_if.leader) put(*m.only_if.leader, out->mutable_leader());
   if (m.only_if.last_log) put(*m.only_if.last_log, out->mutable_last_log());

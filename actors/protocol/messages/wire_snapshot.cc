@@ -42,6 +42,7 @@ parts encode(const core::snapshot_request& m) {
   h.set_piece_checksum(checksum_of(m.bytes));
   h.set_length(m.length);
   h.set_founding(m.founding.value);
+  h.set_donated_up_to(m.donated_up_to.value);
   h.set_group(m.group.value);
   return {h.SerializeAsString(), {&m.bytes}};
 }
@@ -54,6 +55,7 @@ bool decode(received bytes, core::snapshot_request& m) {
        get(h.snapshot()), h.offset(),       {},          h.length()};
   m.group = group_id(h.group());
   m.founding = core::founding_id(h.founding());
+  m.donated_up_to = log_index(h.donated_up_to());
   return take_chunk(bytes, h.piece_checksum(), m.bytes);
 }
 

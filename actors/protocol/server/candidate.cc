@@ -134,7 +134,10 @@ void candidate::on_reply(const core::vote_reply& reply) {
     warn_of_removal(node_, ", says node " + std::to_string(reply.from.value));
   // Neither a node that lost its disk nor one that has no log yet counts here: it grants no vote.
   const bool votes = reply.granted || reply.last;
-  if (votes && is_admitted) roll_.on_reply(reply, now());
+  // A node gives its log away only if that log could win an election.
+  const bool outdates_donor =
+      members_.never_campaigns(node_.id) && voter_.log().last() < reply.last;
+  if (votes && is_admitted && !outdates_donor) roll_.on_reply(reply, now());
   on_.told_time(reply.time);
   if (!candidacy_) return on_.changed();
   conclude(candidacy_->on_vote_reply(reply));

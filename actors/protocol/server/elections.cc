@@ -93,11 +93,16 @@ bool server::may_campaign() const {
 }
 
 bool server::campaigns_by_itself() const {
-  return may_campaign() && !leader_ && node().now->elections();
+  return may_campaign() && !leader_ &&
+         (node().now->elections() || roster_.never_campaigns(node().id));
 }
 
 void server::campaign(const vote& handed_by) {
-  if (may_campaign() && !leader_) candidate_.campaign(handed_by);
+  if (!may_campaign() || leader_) return;
+  if (!roster_.never_campaigns(node().id)) return candidate_.campaign(handed_by);
+  donor_.begin();
+  voter_.timer().start(now(), chance_());
+  arm();
 }
 
 void server::campaign_in_time() {

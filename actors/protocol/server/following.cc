@@ -66,17 +66,37 @@ std::optional<core::founding_id> founding_report(const core::acceptor& voter,
 }  // namespace
 
 caf::result<core::append_reply> server::on_append_request(const core::append_request& m) {
+  if (m.to == node().id &&
+      guard_.on_addressed(m.cluster, m.directory(), static_cast<bool>(leader_)))
+    return core::append_reply{.session = m.session, .verdict = core::verdict::replaced};
   auto promise = self_->make_response_promise<core::append_reply>();
-  judge_append(m, promise);
+  if (m.donated_up_to)
+    judge_donation(m, promise);
+  else
+    judge_append(m, promise);
   return promise;
 }
 
-void server::judge_append(const core::append_request& m, append_promise promise) {
-  if (m.to == node().id &&
-      guard_.on_addressed(m.cluster, m.directory(), static_cast<bool>(leader_))) {
-    promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
-    return;
+// A donation (log_donor.h) is no sign of a leader.
+void server::judge_donation(const core::append_request& m, append_promise promise) {
+  if (leader_) return static_cast<void>(promise.deliver(core::append_reply{.session = m.session}));
+  if (!known_leader()) wake();
+  auto decision = voter_.on_append_request(m, now(), space_.is_full());
+  if (auto* refusal = std::get_if<core::append_refusal>(&decision)) {
+    hand_committed_over();
+    if (refusal->why == core::refusal_reason::no_room) compactor_.free_space();
+    return static_cast<void>(promise.deliver(std::move(refusal->reply)));
   }
+  candidate_.cancel();
+  if (const auto* first = std::get_if<core::save_vote_first>(&decision))
+    return save_vote_then(first->wanted, [this, m, promise] { judge_donation(m, promise); });
+  write(m, std::get<core::accepted_append>(std::move(decision)), std::move(promise));
+  learn_founding();
+  hand_committed_over();
+  arm();
+}
+
+void server::judge_append(const core::append_request& m, append_promise promise) {
   if (m.session.leader.leader != shown_leader_) wake();
   candidate_.note_writes(node().facts->log);
   const auto at = now();

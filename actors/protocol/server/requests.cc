@@ -173,6 +173,7 @@ caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
     return admin_reply{raft_errc::not_allowed, leader, {}, std::move(why)};
   };
   if (!roster_.members().is_voter(who)) return refuse({}, "only a voter can be a candidate");
+  if (!roster_.members().may_lead(who)) return refuse({}, "that node never campaigns");
   if (who != node().id) return router_.to_node(m, who);
   if (leader_) return admin_reply{{}, node().id, {}, "it is already the leader"};
   if (sleep_ && !known_leader()) sleep_->allow_campaign();

@@ -80,6 +80,7 @@ void server::watch_state() {
 }
 
 server::~server() {
+  node().facts->leader.lease.close();
   if (lifetime::is_exception(self_->fail_state()))
     node().board->fail(raft_errc::storage_failed, to_text(self_->fail_state()));
   node().board->post([](metrics& m) {
@@ -252,7 +253,7 @@ void server::prefer() {
   const auto& members = roster_.members();
   uint32_t greatest = stateless ? 1 : 0;
   for (const node_id id : members.voters())
-    greatest = std::max(greatest, members.nodes().at(id).priority);
+    if (members.may_lead(id)) greatest = std::max(greatest, members.nodes().at(id).priority);
   const auto me = members.nodes().find(node().id);
   const bool counts = !stateless && me != members.nodes().end();
   voter_.timer().prefer(counts ? me->second.priority : 0, greatest);

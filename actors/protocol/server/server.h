@@ -24,6 +24,7 @@
 #include "actors/protocol/server/founder.h"
 #include "actors/protocol/server/jitter.h"
 #include "actors/protocol/server/log_compactor.h"
+#include "actors/protocol/server/log_donor.h"
 #include "actors/protocol/server/log_repairer.h"
 #include "actors/protocol/server/machine_feed.h"
 #include "actors/protocol/server/own_leader.h"
@@ -123,6 +124,7 @@ class server {
   // -- what a leader sends (following.cc) --
   caf::result<core::append_reply> on_append_request(const core::append_request& m);
   void judge_append(const core::append_request& m, append_promise promise);
+  void judge_donation(const core::append_request& m, append_promise promise);
   void show_news(const core::append_request& m, bool is_accepted);
   void accept_append(const core::append_request& m, core::accepted_append accepted,
                      append_promise promise, instant at);
@@ -207,6 +209,7 @@ class server {
   std::optional<follower_sleep> sleep_;  // only on a host
   request_router router_;
   log_compactor compactor_;
+  log_donor donor_{part()};
 };
 
 }  // namespace troupe

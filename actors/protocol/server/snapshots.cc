@@ -7,6 +7,7 @@ namespace troupe {
 // -- from a leader --------------------------------------------------------------------------------
 
 caf::result<core::snapshot_reply> server::on_snapshot_request(const core::snapshot_request& m) {
+  if (m.donated_up_to && leader_) return core::snapshot_reply{m.session};
   wake();
   auto promise = self_->make_response_promise<core::snapshot_reply>();
   judge_snapshot(m, promise);
@@ -15,8 +16,12 @@ caf::result<core::snapshot_reply> server::on_snapshot_request(const core::snapsh
 
 void server::judge_snapshot(const core::snapshot_request& m, snapshot_promise promise) {
   auto decision = voter_.on_snapshot_request(m, now());
-  if (auto* first = std::get_if<core::save_vote_first>(&decision))
-    return follow_then(first->wanted, [this, m, promise] { judge_snapshot(m, promise); });
+  if (auto* first = std::get_if<core::save_vote_first>(&decision)) {
+    const auto again = [this, m, promise] { judge_snapshot(m, promise); };
+    if (!m.donated_up_to) return follow_then(first->wanted, again);
+    candidate_.cancel();
+    return save_vote_then(first->wanted, again);
+  }
   auto* answer = std::get_if<core::answered_snapshot>(&decision);
   if (answer && answer->reply.verdict != core::verdict::matched) {
     const bool refused = answer->reply.verdict == core::verdict::failed;
@@ -27,7 +32,7 @@ void server::judge_snapshot(const core::snapshot_request& m, snapshot_promise pr
   }
   // The leader counts the reply for its lease, also if this node needs no snapshot.
   const bool campaigned = candidate_.campaigns();
-  candidate_.on_leader_alive(false);
+  if (!m.donated_up_to) candidate_.on_leader_alive(false);
   if (answer) {
     promise.deliver(std::move(answer->reply));
   } else {

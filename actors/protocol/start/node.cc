@@ -171,7 +171,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   company.insert(company.end(), helpers.begin(), helpers.end());
   auto handle = make_handle(std::unique_ptr<node_parts>(
       new node_parts{&system, node->id, config, server, edge, machine.address(), watchdog.address(),
-                     inputs, node->board, exits(company)}));
+                     inputs, node->board, exits(company), node->facts, node->clock}));
   if (node->format) handle.extension<format_of_node>() = {node->format};
   return handle;
 }

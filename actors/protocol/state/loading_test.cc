@@ -240,6 +240,22 @@ TEST_F(loading_test, a_machine_that_holds_less_is_what_the_snapshot_says) {
   EXPECT_EQ(hosted_->text, "abcd");
 }
 
+// openraft's issue 2222: a machine on disk has lost its last writes, and the log has purged them.
+TEST_F(loading_test, a_machine_that_is_behind_the_purged_log_gets_the_snapshot_and_then_the_rest) {
+  disk_ = std::make_shared<storage::memory_storage>();
+  hosted_->durable = true;
+  start(never);
+  give("abc");
+  make();
+  give("d");
+  stop();
+  ASSERT_TRUE(disk_->purge(log_index(3)).ok());
+  hosted_->text = "a", hosted_->at = log_index(1);
+  start(never, /*load_first=*/true);
+  give("e");
+  EXPECT_EQ(hosted_->text, "abcde");
+}
+
 TEST_F(loading_test, a_machine_is_told_of_entries_that_hold_no_commands) {
   hosted_->durable = true;
   start(never);

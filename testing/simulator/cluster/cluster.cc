@@ -81,6 +81,21 @@ void cluster::step(instant limit) {
   for (auto& [id, one] : sites_)
     if (one->is_up() && one->files().power_is_off()) one->cut_power();
   if (owner) at(owner).observe(ran, scheduler_.last_name());
+  if (trusts_leases_ && has_main()) check_lease_reads(owner);
+}
+
+// A thread of the program may read at any moment. Only a commit or a step of its own node can make
+// such a read stale.
+void cluster::check_lease_reads(node_id ran) {
+  const auto commits = main().rules.seen().committed.size();
+  const bool is_new = std::exchange(checked_commits_, commits) != commits;
+  for (const auto& [id, one] : sites_) {
+    const auto* r = is_new || id == ran ? replica_of(main(), id) : nullptr;
+    const auto index =
+        r != nullptr && r->has_started() ? r->handle().try_lease_read() : std::nullopt;
+    if (index && index->value < commits)
+      complain("n" + std::to_string(id.value) + " allows a stale read under its lease");
+  }
 }
 
 // Links stand for the network, which goes on while a process is paused.

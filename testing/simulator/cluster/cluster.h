@@ -227,11 +227,14 @@ class cluster {
   std::string log_dir(node_id id, const group& g) const { return at(id).dir_of(g) + "/log"; }
   std::string snapshot_dir(node_id id, const group& g) const;
   const server* server_of(node_id id) const;
+  void check_lease_reads(node_id ran);
 
   scheduler& scheduler_;
   network& net_;
   dice& chance_;
   cluster_options options_;
+  const bool trusts_leases_ = options_.fastest / options_.slowest <= options_.limits.clock_drift;
+  size_t checked_commits_ = 0;
   std::string failure_;  // without a main group
   group_list groups_;
   std::map<node_id, std::unique_ptr<site>> sites_;

@@ -94,7 +94,12 @@ order new_priorities(dice& chance, const outlook& o) {
   nodes_by_id nodes;
   for (const auto id : list(o.members.voters()))
     nodes[id].priority = static_cast<uint32_t>(chance.below(3));
-  return change(kind::set_priorities, std::move(nodes));
+  change_members c{{{kind::set_priorities, nodes}}};
+  // In half of these orders, the voters that are not preferred at all stop campaigning.
+  const bool bars = o.members_at.index.value % 2 == 0;
+  for (auto& [id, node] : nodes) node.never_campaigns = bars && node.priority == 0;
+  c.changes.push_back({kind::set_never_campaigns, std::move(nodes)});
+  return {std::move(c), false};
 }
 
 order any_change(dice& chance, const outlook& o) {

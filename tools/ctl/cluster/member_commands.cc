@@ -126,6 +126,22 @@ absl::StatusOr<action> parse_set_priority(words args) {
   };
 }
 
+absl::StatusOr<action> parse_set_campaigns(words args) {
+  TROUPE_TRY_LET(const auto id, parse_id(args[0]));
+  if (args[1] != "on" && args[1] != "off")
+    return absl::InvalidArgumentError("use: set-campaigns ID on|off");
+  return [id, is_off = args[1] == "off"](session& s) {
+    return change(s, {kind::set_never_campaigns, {{id, {.never_campaigns = is_off}}}, {}});
+  };
+}
+
+absl::StatusOr<action> parse_set_data(words args) {
+  TROUPE_TRY_LET(const auto id, parse_id(args[0]));
+  return [id, data = args[1]](session& s) {
+    return change(s, {kind::set_data, {{id, {.data = data}}}, {}});
+  };
+}
+
 // A node that has not been told of the cluster grants no vote.
 exit_code init_others(session& s, const core::membership& first) {
   for (const auto& [id, member] : first.nodes()) {
@@ -183,6 +199,8 @@ std::span<const command> member_commands() {
        "sets the quorums, and removes other voters"},
       {"set-address ID HOST:PORT", parse_one_at<set_address>, "records that a member has moved"},
       {"set-priority ID N", parse_set_priority, "prefers nodes with a greater N as leader"},
+      {"set-campaigns ID on|off", parse_set_campaigns, "with off, the node votes but never leads"},
+      {"set-data ID TEXT", parse_set_data, "stores the program's own data on a member"},
       {"abort-change", just<on_abort_change>, "cancels the membership change in progress"},
   };
   return all;

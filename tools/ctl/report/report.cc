@@ -110,6 +110,8 @@ std::string members_text(const status& s, const std::map<node_id, std::string>& 
                     s.members.is_voter(id) ? " voter" : " learner", progress_text(s, id));
     if (notes.contains(id)) absl::StrAppend(&out, ", ", notes.at(id));
     if (node.priority != 0) absl::StrAppend(&out, ", priority ", node.priority);
+    if (node.never_campaigns) out += ", never campaigns";
+    if (!node.data.empty()) absl::StrAppend(&out, ", data '", absl::CHexEscape(node.data), "'");
     if (node.incarnation == 0) absl::StrAppend(&out, ", its data directory is not known yet");
     out += '\n';
   }

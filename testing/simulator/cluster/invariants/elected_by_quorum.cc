@@ -11,6 +11,8 @@ void elected_by_quorum::on_vote_reply(node_id node, const core::vote_reply& repl
 void elected_by_quorum::on_elected(node_id node, const vote& elected, const batches& log) {
   const auto members = members_in(log);
   if (members.empty()) return;  // the membership is before this part of the log
+  require(!members.is_voter(node) || members.may_lead(node), "n", node,
+          " leads, but must never campaign");
   const auto& granted = granted_[elected.leader];
   const auto counts = [&](node_id id) {
     if (id == node) return true;

@@ -438,6 +438,18 @@ TEST(append_test, a_donation_passes_a_greater_vote_but_no_lease_and_is_no_sign_o
   EXPECT_FALSE(a.lease_live(later));
 }
 
+TEST(append_test, the_vote_that_a_donation_needs_is_uncommitted_and_begins_no_lease) {
+  auto a = follower(log_of({{one, 3}}), {one, true});
+  auto request = from({three, true}, at(one, 3), {batch_of(three, 4, 4)});
+  request.donated_up_to = log_index(4);
+  const auto later = a.leased_until();
+  const auto wanted = std::get<save_vote_first>(a.on_append_request(request, later)).wanted;
+  EXPECT_EQ(wanted, vote({three, false}));
+  a.on_vote_saved(wanted, later, ms(200));
+  EXPECT_TRUE(std::holds_alternative<accepted_append>(a.on_append_request(request, later)));
+  EXPECT_FALSE(a.lease_live(later));
+}
+
 TEST(append_test, a_donation_does_not_replace_a_more_recent_log) {
   auto a = follower(log_of({{one, 3}, {three, 4}}), {three, true});
   auto request = from({two, true}, at(one, 3), {batch_of(two, 4, 9)});

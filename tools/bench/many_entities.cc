@@ -106,15 +106,13 @@ double send_all(caf::actor_system& system, size_t callers, uint64_t count, auto 
   return static_cast<double>(count) / std::chrono::duration<double>(steady::now() - began).count();
 }
 
-// One host that never syncs, so that the disk adds no pause of its own.
 troupe::group_host start_lone_host(caf::actor_system& system, const std::string& directory) {
   troupe::group_host_options o;
   o.address = "here";
   o.kinds = {troupe::entity_kind<many::counter>()};
   o.resolve =
       troupe::in_process_network::resolver_of(std::make_shared<troupe::in_process_network>());
-  o.storage = value_or_exit(troupe::storage::open_groups_on_disk(
-      {.dir = directory, .host = o.id}, troupe::storage::sync_mode::never));
+  o.storage = value_or_exit(troupe::storage::open_groups_on_disk({.dir = directory, .host = o.id}));
   auto host = value_or_exit(troupe::start_group_host(system, std::move(o)));
   exit_unless_ok(troupe::create_entity_shards<many::counter>(host));
   return host;

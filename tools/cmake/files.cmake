@@ -308,7 +308,9 @@ set(troupe_library_units
     actors/replicated/sessions/reply_queue.cc
     actors/replicated/sessions/request_queue.cc
     actors/replicated/sessions/retry_rules.cc
+    actors/replicated/sessions/round_pacer.cc
     actors/replicated/sessions/session_table.cc
+    actors/replicated/sessions/shared_rounds.cc
     actors/replicated/sessions/snapshot_section.cc"
   "actors/replicated/types/agreed_types.cc
     actors/replicated/types/codec.cc
@@ -947,8 +949,10 @@ set(troupe_headers
   "actors/replicated/sessions/request_queue.h"
   "actors/replicated/sessions/retry_queue.h"
   "actors/replicated/sessions/retry_rules.h"
+  "actors/replicated/sessions/round_pacer.h"
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
+  "actors/replicated/sessions/shared_rounds.h"
   "actors/replicated/sessions/snapshot_section.h"
   "actors/replicated/snapshot_layout.h"
   "actors/replicated/struct_check.h"

@@ -21,6 +21,7 @@ class encoded_front {
   // `then` is called once, in any thread. Requests have no order among each other.
   // `key` is an idempotency key, or empty.
   void ask(std::string entry, const std::string& key, callback then) const;
+  caf::actor actor() const { return caf::actor_cast<caf::actor>(front_); }
 
  private:
   caf::strong_actor_ptr front_;

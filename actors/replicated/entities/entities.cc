@@ -62,6 +62,9 @@ absl::Status add_entities_to_api(const actor_description& shard, const group_hos
   while (fronts.size() < shards_of_kind(shard.types.state_name))
     fronts.emplace_back(
         shard, front_options_for(host, group_of_shard(fronts.size()), host.request_timeout()));
+  std::vector<caf::actor> actors(fronts.size());
+  std::ranges::transform(fronts, actors.begin(), &encoded_front::actor);
+  front::share_rounds(actors);
   const auto find = [fronts](const std::string& key) -> absl::StatusOr<api_target> {
     if (const auto why = check_key(key))
       return absl::InvalidArgumentError(compat::to_plain(why).text);

@@ -108,6 +108,7 @@ class key_router final : public compat::proxy, public front_router {
 
 caf::actor route_by_key(std::vector<caf::actor> fronts, std::shared_ptr<void> kept,
                         const feed_type* feed) {
+  front::share_rounds(fronts);
   const auto first = fronts.front();
   auto router = caf::actor_cast<caf::actor>(compat::make_proxy<key_router>(
       first.home_system(), std::move(fronts), std::move(kept), feed));

@@ -25,6 +25,13 @@ caf::actor front::start(caf::actor_system& system, options o) {
   return spawned;
 }
 
+void front::share_rounds(const std::vector<caf::actor>& fronts) {
+  const auto shares = shared_rounds::among(fronts);
+  for (size_t i = 0; i < fronts.size(); ++i)
+    dynamic_cast<front&>(*caf::actor_cast<caf::abstract_actor*>(fronts[i])).queue_.rounds() =
+        shares[i];
+}
+
 front::front(caf::actor_config& config, options o)
     : base(config),
       kept_(std::move(o.kept)),
@@ -87,10 +94,12 @@ bool front::on_request(const compat::content& message, const std::string* key) {
   const auto now = wake_sent_at_ ? *wake_sent_at_ : clock().now();
   const auto sender = wrapper_ && !kind->is_read ? wrapper_->number_of(current_sender()) : 0;
   queue_.add(*kind, message, make_response_promise(), now, sender, add_key);
+  const bool awaits_round =
+      queue_.rounds() && queue_.rounds()->on_request(now) && queue_.may_await_round();
   if (wake_sent_at_) return true;
-  // A write whose bundle waits for more requests needs no `wake`, since `hold_` will send it.
-  const bool is_held_back = !kind->is_read && hold_.armed() && queue_.held_until(now);
-  if (is_held_back) return true;
+  // A write whose bundle waits needs no `wake`, since the next round or `hold_` will send it.
+  const bool is_held_back = awaits_round || (hold_.armed() && queue_.held_until(now));
+  if (!kind->is_read && is_held_back) return true;
   wake_sent_at_ = now;
   send(this, wake{});
   return true;
@@ -104,7 +113,8 @@ void front::on_tick(const tick& t) {
     servers_.on_failure(servers_.position());
     advance(clock().now());
   }
-  if (pause_.on_tick(this, t) || deadline_check_.on_tick(this, t) || hold_.on_tick(this, t))
+  if (pause_.on_tick(this, t) || deadline_check_.on_tick(this, t) || hold_.on_tick(this, t) ||
+      round_end_.on_tick(this, t))
     advance(clock().now());
 }
 
@@ -126,6 +136,8 @@ void front::advance(instant now) {
     if (const auto until = queue_.bundles(l).paused_until(); until && now < *until)
       pause_.set_by(this, *until);
   }
+  if (const auto& rounds = queue_.rounds())
+    if (const auto end = rounds->advance(this, now)) round_end_.set(this, *end);
   const auto held = queue_.held_until(now);
   if (held)
     hold_.set(this, *held);

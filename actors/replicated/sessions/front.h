@@ -66,6 +66,8 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     return std::max<duration>(4 * timing.election_timeout_max, std::chrono::seconds(2));
   }
   static caf::actor start(caf::actor_system& system, options o);
+  // Lets the fronts send in common rounds (round_pacer.h). None may have had a request yet.
+  static void share_rounds(const std::vector<caf::actor>& fronts);
 
   front(caf::actor_config& config, options o);
 
@@ -108,7 +110,8 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   std::optional<instant> wake_sent_at_;  // when the pending `wake` message was sent
   alarm pause_;                          // ends the pause before a retry
   alarm deadline_check_;
-  alarm hold_;        // ends the wait of the newest bundle of writes for more requests
+  alarm hold_;  // ends the wait of the newest bundle of writes for more requests
+  alarm round_end_;
   alarm read_again_;  // starts another attempt of a read whose answer is late
   std::vector<caf::message_id> open_reads_;  // the attempts of the oldest bundle of reads
   deadlines attempts_;

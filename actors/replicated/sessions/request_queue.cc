@@ -109,13 +109,24 @@ request_queue::bundle* request_queue::next(lane l, instant now) {
   if (r == nullptr || !may_send(l, *r)) return nullptr;
   if (l == reads) return r;
   if (r == &lanes_[l].newest() && held_until(now)) return nullptr;
+  if (rounds_ && !may_await_round())
+    rounds_->leave();
+  else if (rounds_ && !rounds_->may_send(now))
+    return nullptr;
   pacer_.on_sent(now);
   return r;
 }
 
+// A shard that fails or has a backlog stays out of the rounds, so that it holds up no other.
+bool request_queue::may_await_round() {
+  auto& all = lanes_[writes];
+  return all.size() == 1 && !all.is_retrying() && has_room(all.newest()) &&
+         all.newest().calls.size() < bundle_pacer::many_calls;
+}
+
 std::optional<instant> request_queue::held_until(instant now) {
   auto& all = lanes_[writes];
-  if (all.empty()) return std::nullopt;
+  if (all.empty() || (rounds_ && rounds_->is_busy())) return std::nullopt;
   const auto& r = all.newest();
   return has_room(r) ? pacer_.holds(r.calls.size(), r.opened, all.size() > 1, now) : std::nullopt;
 }
@@ -157,6 +168,7 @@ bool request_queue::settle_oldest(lane l, instant now) {
   auto& oldest = lanes_[l].oldest();
   if (oldest.is_finished()) {
     if (l == writes) pacer_.on_answered(oldest.calls.size(), now);
+    if (l == writes && rounds_) rounds_->on_answered(oldest.calls.size(), now);
     if (l == writes && keep_postponed(now)) {
       lanes_[l].pause_until(now + pause_after_postponement);
       if (move_postponed_to_next()) return true;

@@ -14,6 +14,7 @@
 #include "actors/replicated/sessions/bundle_pacer.h"
 #include "actors/replicated/sessions/reply_queue.h"
 #include "actors/replicated/sessions/retry_queue.h"
+#include "actors/replicated/sessions/shared_rounds.h"
 #include "actors/replicated/types/request_kind.h"
 #include "caf/response_promise.hpp"
 
@@ -66,6 +67,10 @@ class request_queue {
 
   retry_queue<bundle>& bundles(lane l) { return lanes_[l]; }
   reply_queue& replies() { return replies_; }
+  // While they are busy, they pace the bundles of writes in place of the bundle_pacer.
+  std::optional<shared_rounds>& rounds() { return rounds_; }
+  // Whether the next bundle of writes would gain by waiting for a round.
+  bool may_await_round();
   // The bundle that is to be sent now, if any.
   bundle* next(lane l, instant now);
   // Responds to the callers of the oldest bundles that are finished or past their deadline.
@@ -98,6 +103,7 @@ class request_queue {
   retry_queue<bundle> lanes_[2];
   reply_queue replies_;
   bundle_pacer pacer_;
+  std::optional<shared_rounds> rounds_;
   absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
   size_t bytes_ = 0;
   std::string scratch_;

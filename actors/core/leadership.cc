@@ -257,9 +257,7 @@ instant leadership::in_touch(instant now) const {
   return std::max(since_ + 2 * options_.election, reached(&peer::alive, now));
 }
 
-bool leadership::leased(instant now) const { return leased(now, 1); }
-
-bool leadership::leased(instant now, double drift) const { return now < lease_end(drift); }
+bool leadership::leased(instant now) const { return now < lease_end(1); }
 
 // A follower measures the lease by its own clock, which may run faster than this one.
 instant leadership::lease_end(double drift) const {

@@ -136,9 +136,8 @@ class leadership {
   // this needs acknowledgements of the quorum: a node that granted this leader its vote may grant a
   // greater one a moment later.
   bool leased(instant now) const;
-  // The same when the fastest clock runs at most `drift` times as fast as the slowest.
-  bool leased(instant now, double drift) const;
-  // When that ends without further answers; max() if this node alone is a write quorum.
+  // When that ends without further answers, if the fastest clock runs at most `drift` times as fast
+  // as the slowest; max() if this node alone is a write quorum.
   instant lease_end(double drift) const;
   // The index of this leadership's first entry.
   log_index first_own() const { return first_own_; }

@@ -221,7 +221,8 @@ absl::StatusOr<membership> goal_of(const membership& current,
   membership goal = std::move(next).result();
   if (goal.voters().empty()) return refuse_change("no voters left");
   if (auto status = goal.check(mode); !status.ok()) return status;
-  if (!goal.has_campaigner()) return refuse_change("no voter is left that campaigns");
+  if (current.has_campaigner() && !goal.has_campaigner())
+    return refuse_change("no voter is left that campaigns");
   if (auto status = expect_distinct_addresses(goal.nodes()); !status.ok()) return status;
   return membership(goal.configs(), with_incarnations_of(current, goal.nodes()));
 }
@@ -251,10 +252,6 @@ std::optional<membership> next_step(const membership& current, const membership&
   // New addresses take effect before the joint step: a node may need its new address to catch up.
   if (everybody == current.nodes()) return std::nullopt;
   return membership(current.configs(), std::move(everybody));
-}
-
-bool can_follow(const membership& goal, absl::FunctionRef<bool(node_id)> ready) {
-  return goal.satisfied(quorum_kind::read, ready) && goal.satisfied(quorum_kind::write, ready);
 }
 
 bool reached(const membership& current, const membership& goal) {

@@ -83,9 +83,6 @@ absl::StatusOr<membership> goal_of(const membership& current,
 std::optional<membership> next_step(const membership& current, const membership& goal,
                                     absl::FunctionRef<bool(node_id)> ready);
 
-// Whether the ready nodes of `goal` can elect and commit without the others.
-bool can_follow(const membership& goal, absl::FunctionRef<bool(node_id)> ready);
-
 // True when `current` equals `goal`, apart from the incarnations.
 bool reached(const membership& current, const membership& goal);
 

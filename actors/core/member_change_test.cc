@@ -232,8 +232,8 @@ TEST(member_change_test, what_makes_no_sense_at_all_is_refused) {
 
 TEST(member_change_test, a_goal_can_follow_when_its_ready_nodes_can_both_elect_and_commit) {
   const auto follows = [](const char* voters, uint64_t ready) {
-    return can_follow({{*parse_quorum(voters)}, addresses_of(4)},
-                      [&](node_id id) { return id.value <= ready; });
+    const membership goal({*parse_quorum(voters)}, addresses_of(4));
+    return goal.can_serve([&](node_id id) { return id.value <= ready; });
   };
   for (const char* voters : {"read 3 write 2 of (1,2,3,4)", "read 2 write 3 of (1,2,3,4)"}) {
     EXPECT_FALSE(follows(voters, 2)) << voters;
@@ -248,6 +248,20 @@ TEST(member_change_test, a_goal_keeps_a_voter_that_campaigns_and_so_does_each_st
   const auto goal = goal_after(alone, {bar, {kind::add_voters, known({2})}});
   EXPECT_FALSE(goal.may_lead(node_id(1)));
   EXPECT_TRUE(next_step(alone, goal, [](node_id) { return true; })->may_lead(node_id(1)));
+}
+
+TEST(member_change_test, a_quorum_of_voters_that_never_campaign_cannot_serve) {
+  const member_change bar{kind::set_never_campaigns, {{node_id(1), {.never_campaigns = true}}}};
+  const auto rule = quorum({{3, node_id(1)}, {1, node_id(2)}, {1, node_id(3)}}, 3, 3);
+  const auto only_first = [](node_id id) { return id == node_id(1); };
+  EXPECT_TRUE(five(rule).can_serve(only_first));
+  EXPECT_FALSE(goal_after(five(rule), {bar}).can_serve(only_first));
+}
+
+TEST(member_change_test, a_first_membership_whose_voters_all_have_the_mark_can_change) {
+  const membership marked({majority({1})},
+                          {{node_id(1), {.address = "n1", .never_campaigns = true}}});
+  EXPECT_TRUE(goal_after(marked, {{kind::add_nodes, known({2})}}).contains(node_id(2)));
 }
 
 TEST(member_change_test, the_data_of_all_members_together_is_bounded) {

@@ -96,6 +96,11 @@ bool membership::satisfied(quorum_kind kind, absl::FunctionRef<bool(node_id)> pr
   });
 }
 
+bool membership::can_serve(absl::FunctionRef<bool(node_id)> present) const {
+  return satisfied(quorum_kind::read, present) && satisfied(quorum_kind::write, present) &&
+         std::ranges::any_of(voters(), [&](node_id id) { return may_lead(id) && present(id); });
+}
+
 uint64_t membership::held_by(quorum_kind kind, absl::FunctionRef<uint64_t(node_id)> value) const {
   if (configs_.empty()) return 0;
   uint64_t least = std::numeric_limits<uint64_t>::max();

@@ -78,8 +78,8 @@ class membership {
   bool empty() const { return configs_.empty(); }
   bool joint() const { return configs_.size() > 1; }
   bool is_voter(node_id id) const;
-  // True for a voter without `never_campaigns`. If all voters have that mark, as after a recovery
-  // or on the way to other voters, it does not count.
+  // True for a voter without `never_campaigns`. If all voters have that mark, as on the way to
+  // other voters, it does not count.
   bool may_lead(node_id id) const;
   bool has_campaigner() const;
   bool contains(node_id id) const { return nodes_.contains(id); }
@@ -99,6 +99,8 @@ class membership {
 
   // True when the nodes are a quorum in every config (thesis 4.3). Never true while empty.
   bool satisfied(quorum_kind kind, absl::FunctionRef<bool(node_id)> present) const;
+  // Whether the nodes can elect one of them and commit without the others.
+  bool can_serve(absl::FunctionRef<bool(node_id)> present) const;
   // The least value of quorum::held_by in all configs.
   uint64_t held_by(quorum_kind kind, absl::FunctionRef<uint64_t(node_id)> value) const;
 

@@ -9,6 +9,9 @@
 // before the election begins, so an election takes one round trip, as without it. A roll call only
 // changes *when* a node campaigns, so it cannot harm safety. It cannot harm liveness either: voters
 // that are not counted would not receive a vote request, or would refuse it.
+//
+// A voter that never campaigns calls the roll before it gives its log away. It counts only the
+// voters whose logs are no more recent than its own.
 #pragma once
 
 #include <map>

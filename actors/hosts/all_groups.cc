@@ -1,7 +1,5 @@
 #include "actors/hosts/all_groups.h"
 
-#include <algorithm>
-
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 
@@ -18,10 +16,7 @@ bool serves_without(const all_groups& s, const host_survey& group, node_id host)
            !s.hosts.replies.at(id).disk_full();
   };
   const auto members = members_in(*best);
-  const auto can_lead = [&](node_id id) { return members.may_lead(id) && serves(id); };
-  return !members.is_voter(host) || (std::ranges::any_of(members.voters(), can_lead) &&
-                                     members.satisfied(core::quorum_kind::read, serves) &&
-                                     members.satisfied(core::quorum_kind::write, serves));
+  return !members.is_voter(host) || members.can_serve(serves);
 }
 
 }  // namespace

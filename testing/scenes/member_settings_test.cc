@@ -66,6 +66,18 @@ TEST_F(member_settings_test, a_leader_that_is_barred_hands_over_unless_no_other_
   EXPECT_TRUE(s.run_until([&] { return s.leader() == near_; }, s.timing().election_timeout_min));
 }
 
+TEST_F(member_settings_test, a_leader_that_is_barred_leads_on_until_a_successor_has_caught_up) {
+  auto& s = play_with_far_voter();
+  write_without_near_voter();
+  s.net().set_line(leader_, near_, {.rate = 100'000});
+  up_again(near_);
+  s.run_for(3s);
+  ASSERT_EQ(order(bar({leader_})), raft_errc::none) << reply_.why;
+  EXPECT_FALSE(s.run_until([&] { return s.leader() != leader_; }, 5s));
+  EXPECT_EQ(s.write(leader_).code, raft_errc::none);
+  EXPECT_TRUE(s.run_until([&] { return s.leader() == near_; }, 60s));
+}
+
 TEST_F(member_settings_test, entries_that_only_the_barred_voter_has_reach_the_next_leader) {
   play_with_far_voter();
   write_without_near_voter();
@@ -78,6 +90,30 @@ TEST_F(member_settings_test, so_do_those_that_it_has_purged) {
   ASSERT_EQ(order(snapshot_now{far_}), raft_errc::none);
   ASSERT_TRUE(s.run_until([&] { return s.of(far_).purged > log_index(30); }, 5s));
   ASSERT_EQ(s.write(leader_).code, raft_errc::none);
+  expect_near_voter_to_take_over();
+}
+
+TEST_F(member_settings_test, two_barred_voters_do_not_cancel_the_snapshots_of_each_other) {
+  auto options = present(5, 5);
+  options.state_size = 2'000'000;
+  auto& s = *(stage_ = std::make_unique<stage>(options));
+  leader_ = s.await_leader();
+  s.run_for(1s);
+  auto others = s.nodes().ids();
+  std::erase(others, leader_);
+  near_ = others[0];
+  const std::set<node_id> donors{others[1], others[2]};
+  ASSERT_EQ(order(bar(donors)), raft_errc::none) << reply_.why;
+  s.run_for(1s);
+  write_without_near_voter();
+  for (const auto donor : donors) {
+    ASSERT_EQ(order(snapshot_now{donor}), raft_errc::none);
+    ASSERT_TRUE(s.run_until([&] { return s.of(donor).purged > log_index(30); }, 5s));
+    ASSERT_EQ(s.write(leader_).code, raft_errc::none);
+    s.net().set_line(donor, near_, {.rate = 500'000});
+    s.run_for(1s);
+  }
+  s.nodes().kill(others[3]);
   expect_near_voter_to_take_over();
 }
 

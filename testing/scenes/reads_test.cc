@@ -397,6 +397,19 @@ TEST_F(reads_test, a_thread_notices_a_jump_of_the_clock_before_the_leader_does) 
   }
 }
 
+TEST_F(reads_test, a_thread_reads_at_a_leader_whose_longer_log_was_truncated_before) {
+  auto& s = play(3, {.remind_after_ms = 3'600'000});
+  isolate(leader_);
+  s.begin_write(leader_, 16, 1000);
+  ASSERT_TRUE(s.run_until([&] { return s.leader() && s.leader() != leader_; }, 10s));
+  s.net().heal();
+  s.run_for(5s);
+  ASSERT_EQ(s.admin(s.leader(), transfer{leader_}).code, raft_errc::none);
+  s.run_for(1s);
+  const raft node = s.nodes().handle_of(leader_);
+  EXPECT_EQ(node.try_lease_read(), node.metrics().committed);
+}
+
 TEST_F(reads_test, a_thread_does_not_read_once_work_is_due_or_the_node_has_stopped) {
   auto& s = play(1, {.remind_after_ms = 1000});
   raft node = s.nodes().handle_of(leader_);

@@ -29,13 +29,6 @@ std::vector<core::membership> in_force(const cluster& c, const world& w) {
   return all;
 }
 
-bool is_quorum(const core::membership& m, const auto& present) {
-  const auto can_lead = [&](node_id id) { return m.may_lead(id) && present(id); };
-  return std::ranges::any_of(m.voters(), can_lead) &&
-         m.satisfied(core::quorum_kind::read, present) &&
-         m.satisfied(core::quorum_kind::write, present);
-}
-
 // Whether `id` finds a member, other than `without`, that the others find too.
 bool finds_anybody(const cluster& c, const world& w, const core::membership& m, node_id id,
                    node_id without = {}) {
@@ -112,7 +105,7 @@ bool can_lose(const cluster& c, const world& w, node_id id) {
   const auto incarnation = w.disks.at(id).incarnation;
   return std::ranges::all_of(memberships, [&](const core::membership& m) {
     const auto lost = lost_members(w, m);
-    return is_quorum(m, [&](node_id other) {
+    return m.can_serve([&](node_id other) {
       const auto& rest = w.disks.at(other);
       const auto known = members_in(rest.log);
       const bool knows = known.incarnation_of(id) == incarnation &&
@@ -151,7 +144,7 @@ bool can_recover(const cluster& c, const world& w, node_id without) {
   return std::ranges::all_of(memberships, [&](const core::membership& m) {
     auto gone = lost_members(w, m);
     gone.insert(without);
-    return is_quorum(m, [&](node_id id) {
+    return m.can_serve([&](node_id id) {
       const auto& disk = w.disks.at(id);
       const auto copied = [&](const log_id& end) { return has_copy(w, m, gone, id, end); };
       return !gone.contains(id) && !disk.log.empty() && c.finds(m, id) &&

@@ -376,7 +376,7 @@ set(troupe_library_units
     storage/durable/spare_segments.cc
     storage/durable/sparse_index.cc
     storage/durable/vote_file.cc"
-  "storage/env/bad_blocks.cc
+    storage/env/bad_blocks.cc
     storage/env/errors.cc
     storage/env/file_content.cc
     storage/env/file_system.cc
@@ -830,6 +830,7 @@ set(troupe_headers
   "actors/protocol/server/contact.h"
   "actors/protocol/server/digest_checker.h"
   "actors/protocol/server/directory_guard.h"
+  "actors/protocol/server/donor_choice.h"
   "actors/protocol/server/follower_sleep.h"
   "actors/protocol/server/forward_span.h"
   "actors/protocol/server/founder.h"

@@ -103,10 +103,7 @@ size_t sentinel_view::count_other_sentinels() const {
 std::string sentinel_view::check_quorum() const {
   const auto answers = [this](node_id id) { return answered_.contains(id); };
   const auto usable = std::ranges::count_if(membership_.voters(), answers);
-  const auto can_lead = [&](node_id id) { return membership_.may_lead(id) && answers(id); };
-  if (std::ranges::any_of(membership_.voters(), can_lead) &&
-      membership_.satisfied(core::quorum_kind::read, answers) &&
-      membership_.satisfied(core::quorum_kind::write, answers))
+  if (membership_.can_serve(answers))
     return absl::StrCat("+OK ", usable,
                         " usable Sentinels. Quorum and failover authorization can be reached\r\n");
   return absl::StrCat("-NOQUORUM ", usable,

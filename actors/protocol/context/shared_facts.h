@@ -46,7 +46,12 @@ struct machine_progress {
 // Written by the leader actor. The server needs the commit index when it deposes that actor, which
 // is before the actor's last message arrives.
 struct leader_progress {
-  void commit(log_index upto) { raise_index(committed, upto); }
+  // Only raises the commit index, since a deposed leader actor may still run when the next one has
+  // begun.
+  void commit(log_index upto) {
+    for (auto known = committed.load(); known < upto;)
+      if (committed.compare_exchange_weak(known, upto)) return;
+  }
 
   std::atomic<log_index> committed{};
   read_lease lease;

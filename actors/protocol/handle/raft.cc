@@ -160,11 +160,10 @@ void raft::read(std::string_view query, callback done, read_mode mode, duration 
 
 std::optional<log_index> raft::try_lease_read() const {
   const auto& leader = p_->facts->leader;
-  if (!leader.lease.is_granted()) return std::nullopt;
-  const auto min_applied = leader.lease.min_applied(p_->clock.read(p_->system->clock().now()));
-  if (!min_applied) return std::nullopt;
-  const auto index = std::max(*min_applied, leader.committed.load());
-  return p_->facts->machine.applied.load() >= index ? std::optional(index) : std::nullopt;
+  if (!leader.lease.is_granted() || !leader.lease.holds(p_->clock.read(p_->system->clock().now())))
+    return std::nullopt;
+  const auto committed = leader.committed.load(), applied = p_->facts->machine.applied.load();
+  return applied >= committed ? std::optional(applied) : std::nullopt;
 }
 
 // Sends an empty read. Its outcome names the index that includes every acknowledged write, and this

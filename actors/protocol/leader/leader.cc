@@ -41,6 +41,7 @@ leader::leader(handle::pointer self, options o)
                 .append = std::bind_front(&leader::write_membership, this),
                 .tell_time = [this] { tell_time(); },
                 .step_down = [this] { handover_.step_down(); },
+                .make_way = [this] { handover_.make_way(); },
                 .transfer = std::bind_front(&leader::transfer, this),
                 .objection_to = [this](node_id id) { return formats_.objection_to(id); }}),
       relief_(part(), evaluations_, members_, [this] { tell_time(); }),

@@ -44,10 +44,11 @@ void member_keeper::tend() {
   if (change_ || !protocol_.settled() || leader_.transfer()) return;
   if (change_.leave_joint()) {
     start_change();
-  } else if (!protocol_.members().is_voter(node().id) ||
-             (!protocol_.members().may_lead(node().id) && protocol_.successor(now()))) {
+  } else if (!protocol_.members().is_voter(node().id)) {
     leader_.step_down();
   } else {
+    if (!protocol_.members().may_lead(node().id)) leader_.make_way();
+    if (leader_.transfer()) return;
     register_starts();
     if (space_.is_full()) return;
     if ((lacks_founding() && choose_founding()) || may_raise_version()) append(protocol_.members());
@@ -72,7 +73,7 @@ bool member_keeper::undo_joint() {
 }
 
 void member_keeper::on_time() {
-  if (change_.on_time(now()) || !protocol_.members().may_lead(node().id)) tend();
+  if (change_.on_time(now())) tend();
 }
 
 void member_keeper::start_change() {

@@ -24,6 +24,7 @@ class member_keeper : leader_part {
     std::function<log_id(const core::membership&)> append;
     std::function<void()> tell_time;
     std::function<void()> step_down;
+    std::function<void()> make_way;  // unlike step_down, it leads on if no successor takes over
     std::function<const leadership_transfer&()> transfer;
     membership_change::objection objection_to;
   };

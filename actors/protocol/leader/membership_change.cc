@@ -134,7 +134,7 @@ std::optional<core::membership> membership_change::next_step(instant now) {
   // membership. And if the new quorum did not follow and this leader failed, no node could be
   // elected to undo the change.
   const bool has_new_quorum = next->joint() && next->configs() != members.configs();
-  if (has_new_quorum && (!protocol_.settled() || !core::can_follow(change_->goal, ready)))
+  if (has_new_quorum && (!protocol_.settled() || !change_->goal.can_serve(ready)))
     return std::nullopt;
   return protocol_.may_propose(*next) ? next : std::nullopt;
 }
@@ -168,7 +168,7 @@ bool membership_change::on_time(instant now) {
 // Names present voters only when the goal lacks a quorum without them.
 std::string membership_change::describe_lagging(instant now) const {
   const auto ready = [&](node_id id) { return can_vote(id, now); };
-  const bool has_quorum = core::can_follow(change_->goal, ready);
+  const bool has_quorum = change_->goal.can_serve(ready);
   std::string text;
   for (const node_id id : change_->goal.voters()) {
     if (ready(id) || (has_quorum && protocol_.members().is_voter(id))) continue;

@@ -40,12 +40,13 @@ caf::result<outcome> leader::on_read(const read& m) {
 // Call it whenever the lease or the time of the next due work may have become earlier. While work
 // is pending, any entry that is not applied may be the one that does it.
 void leader::share_lease() {
-  if (has_ended_ || !relief_.has_state() || evaluations_.applied() < protocol_.committed())
+  const auto told = clock_.due() ? protocol_.last().last.index : clock_.told_at();
+  const auto needed = std::max({protocol_.committed(), protocol_.first_own(), told});
+  if (has_ended_ || !relief_.has_state() || evaluations_.applied() < needed)
     return shared_lease().revoke();
   const auto at = now();
-  const auto told = clock_.due() ? protocol_.last().last.index : clock_.told_at();
   shared_lease().renew(std::min(lease_.reads_until(at, clock_.resumed()), clock_.undue_until(at)),
-                       std::max(protocol_.first_own(), told), clock_.known_jumps());
+                       clock_.known_jumps());
 }
 
 void leader::await_round(query q) {

@@ -48,7 +48,9 @@ node_id relief::find_successor(bool is_transferring) {
   // A change of the members may bring a node that can serve.
   const bool change_helps = members_.is_changing() && !can_serve();
   if (is_transferring || change_helps || now() < next_search_) return {};
-  if (!can_serve()) return choose(protocol_.members().voters());
+  const bool is_barred =
+      !protocol_.members().may_lead(node().id) && protocol_.settled() && !members_.is_changing();
+  if (!can_serve() || is_barred) return choose(protocol_.members().voters());
   const auto to = choose(stalled ? machine_.ahead() : protocol_.quicker(lenient_now()));
   if (to)
     TROUPE_EVENT(warn) << "node " << node().id

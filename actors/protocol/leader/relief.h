@@ -1,7 +1,7 @@
 // The search for another leader while this node cannot serve, or another one is better off: its
-// disk is full, its machine has no state or is stalled, or its disk is far slower than that of
-// another voter. A node that is no better off declines. When all have declined, they are asked
-// again after a pause.
+// disk is full, its machine has no state or is stalled, its disk is far slower than that of another
+// voter, or it was marked to never campaign. A node that is no better off declines. When all have
+// declined, they are asked again after a pause.
 //
 // Meanwhile the leader goes on. With a full disk it answers reads, and writes what
 // core/space_policy.h allows. Without a state in its machine it applies nothing: it leads because

@@ -35,6 +35,8 @@ void server::judge_snapshot(const core::snapshot_request& m, snapshot_promise pr
   if (!m.donated_up_to) candidate_.on_leader_alive(false);
   if (answer) {
     promise.deliver(std::move(answer->reply));
+  } else if (m.donated_up_to && !donors_.admits(m, node().config.timing, now())) {
+    promise.deliver(core::snapshot_reply{m.session});
   } else {
     state_repairer_.leave_it_to_leader();
     stage_piece(m, std::get<core::accepted_piece>(decision).reply, std::move(promise));

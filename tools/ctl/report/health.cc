@@ -50,7 +50,8 @@ std::string outage_of(const survey& s) {
                         members.satisfied(core::quorum_kind::write, answers);
     return absl::StrCat(enough ? "no leader serves, although " : "no quorum, only ",
                         std::ranges::count_if(voters, answers), " of ", voters.size(),
-                        " voters answered");
+                        " voters answered",
+                        enough && !members.can_serve(answers) ? "; none of them campaigns" : "");
   }
   if (answers(s.view.leader) && !s.answers.at(s.view.leader).obstacle.empty())
     return s.answers.at(s.view.leader).obstacle;

@@ -54,6 +54,16 @@ TEST_F(health_test, members_that_only_the_leader_reaches_are_no_outage) {
   EXPECT_EQ(assess(found_).is, health::level::degraded);
 }
 
+TEST_F(health_test, it_says_so_if_only_voters_answer_that_never_campaign) {
+  auto nodes = found_.view.members.nodes();
+  nodes[node_id(1)].never_campaigns = nodes[node_id(2)].never_campaigns = true;
+  found_.view.members = core::membership(found_.view.members.configs(), nodes);
+  found_.confirmed.reset();
+  found_.answers.erase(node_id(3));
+  EXPECT_EQ(assess(found_).summary,
+            "no leader serves, although 2 of 3 voters answered; none of them campaigns");
+}
+
 TEST_F(health_test, a_leader_counts_only_when_a_quorum_confirms_it) {
   found_.confirmed.reset();
   EXPECT_EQ(text(), "unavailable: no leader serves, although 3 of 3 voters answered\n");

@@ -46,11 +46,15 @@ void disable_copy_on_write(int fd) {
   ::ioctl(fd, FS_IOC_SETFLAGS, &flags);  // warn_of_file_system reports a failure
 }
 
-bool has_reliable_syncfs(int fd) {
+bool is_on_usual_file_system(int fd) {
   const auto type = file_system_type(fd);
+  return type == ext4_magic || type == xfs_magic || type == btrfs_magic;
+}
+
+bool has_reliable_syncfs(int fd) {
   utsname system{};
-  return (type == ext4_magic || type == xfs_magic || type == btrfs_magic) &&
-         ::uname(&system) == 0 && ::strverscmp(system.release, "5.17") >= 0;
+  return is_on_usual_file_system(fd) && ::uname(&system) == 0 &&
+         ::strverscmp(system.release, "5.17") >= 0;
 }
 
 std::string_view file_system_fault(uint32_t type, bool has_nocow_flag) {

@@ -11,6 +11,10 @@ namespace troupe::storage {
 // and allocated space is good for one write only. Does nothing elsewhere, or unless it is empty.
 void disable_copy_on_write(int fd);
 
+// Whether it is one of the usual local file systems. There a file that is removed while it is open
+// leaves no other name behind, as it does on NFS and FUSE.
+bool is_on_usual_file_system(int fd);
+
 // Whether syncfs makes all files there durable, and reports each failure. It does on the usual
 // local file systems since Linux 5.17.
 bool has_reliable_syncfs(int fd);

@@ -17,6 +17,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "proto/trace.h"
+#include "storage/env/background_closer.h"
 #include "storage/env/errors.h"
 #include "storage/env/file_system.h"
 #include "storage/try.h"
@@ -253,6 +254,16 @@ absl::StatusOr<std::vector<std::string>> entries(const std::string& dir, bool di
 
 bool has_size(const struct statvfs& disk) { return disk.f_blocks != 0 && disk.f_frsize != 0; }
 
+uint64_t free_bytes(const struct statvfs& disk) {
+  return has_size(disk) ? uint64_t{disk.f_bavail} * disk.f_frsize : UINT64_MAX;
+}
+
+// Negative if the file cannot be held. It does not wait while descriptors are short.
+descriptor hold_for_removal(const std::string& path) {
+  descriptor fd(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  return is_on_usual_file_system(fd.get()) ? std::move(fd) : descriptor(-1);
+}
+
 class posix_env final : public env {
  public:
   explicit posix_env(sync_mode mode, std::optional<file_owner> owner = {})
@@ -268,8 +279,17 @@ class posix_env final : public env {
     return std::make_unique<posix_file>(path, std::move(fd), mode_);
   }
 
+  // While a descriptor holds the file, the kernel removes only its name. An empty file may be a
+  // reserve, whose space the caller needs at once: free_bytes() does not show a user's quota.
   absl::Status remove(const std::string& path) override {
+    auto held = hold_for_removal(path);
     if (std::remove(path.c_str()) < 0) return error("remove", path, errno);
+    struct stat facts;
+    struct statvfs disk;
+    if (::fstat(held.get(), &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size != 0 &&
+        ::fstatvfs(held.get(), &disk) == 0)
+      closer_.close(std::make_unique<posix_file>(path, std::move(held), mode_),
+                    static_cast<uint64_t>(facts.st_blocks) * S_BLKSIZE, free_bytes(disk));
     return absl::OkStatus();
   }
 
@@ -360,7 +380,7 @@ class posix_env final : public env {
   uint64_t free_space(const std::string& dir) override {
     struct statvfs disk;
     if (uninterrupted([&] { return ::statvfs(dir.c_str(), &disk); }) < 0) return UINT64_MAX;
-    return has_size(disk) ? uint64_t{disk.f_bavail} * disk.f_frsize : UINT64_MAX;
+    return free_bytes(disk);
   }
 
   // The file is read or written first, since the mapping would report an error as a signal.
@@ -393,6 +413,7 @@ class posix_env final : public env {
 
   const sync_mode mode_;
   const std::optional<file_owner> owner_;
+  background_closer closer_;
 };
 
 }  // namespace

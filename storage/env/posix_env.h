@@ -1,8 +1,8 @@
 // The real file system.
 //
-// Stateless apart from its mode, so one object may serve many threads and many data directories.
-// Resumes interrupted calls, completes short writes, and waits while descriptors are short
-// (errors.h).
+// One object may serve many threads and many data directories. Resumes interrupted calls, completes
+// short writes, and waits while descriptors are short (errors.h). While the disk has ample space,
+// another thread frees the blocks of removed files.
 #pragma once
 
 #include <sys/types.h>

@@ -376,6 +376,7 @@ set(troupe_library_units
     storage/durable/spare_segments.cc
     storage/durable/sparse_index.cc
     storage/durable/vote_file.cc"
+  "storage/env/background_closer.cc
     storage/env/bad_blocks.cc
     storage/env/errors.cc
     storage/env/file_content.cc
@@ -1065,6 +1066,7 @@ set(troupe_headers
   "storage/durable/sparse_index.h"
   "storage/durable/vote_file.h"
   "storage/engine_check.h"
+  "storage/env/background_closer.h"
   "storage/env/bad_blocks.h"
   "storage/env/bad_sectors.h"
   "storage/env/cached_content.h"

@@ -1,10 +1,12 @@
 """What the callers of public messages get."""
 
 import collections
+import contextlib
 import http.client
 import json
 import os
 import pathlib
+import pty
 import signal
 import subprocess
 import threading
@@ -15,6 +17,21 @@ from testing.process import ctl, nodes
 
 PARCEL = {'in': 'box', 'counts': {'nail': 2**63 - 1}, 'weight': None, 'label': {'1': 7},
           'cooling': [True, 60], 'inner': []}
+
+
+def run_on_terminal(host, *words, on_progress=lambda: None):
+    """Returns the exit code of ctl, and what it has shown."""
+    terminal, stderr = pty.openpty()
+    with open(terminal, 'rb', buffering=0) as screen, subprocess.Popen(
+            [nodes.CTL, f'--node=127.0.0.1:{host.raft_port}', '--timeout=20s', *words],
+            stdout=subprocess.DEVNULL, stderr=stderr) as process:
+        os.close(stderr)
+        shown = b''
+        with contextlib.suppress(OSError):  # when ctl has exited
+            while more := screen.read(4096):
+                shown += more
+                on_progress()
+    return process.returncode, shown.decode()
 
 
 def error(status, text, effect=False):
@@ -110,6 +127,21 @@ class MessagesTest(unittest.TestCase):
         self.assertEqual(ctl.run(new.raft_port, 'entities', 'import', copy, timeout=30)[0], 4)
         self.assertEqual(new.call('/shelf/%FF/look'), (200, 2))
 
+    def test_an_import_shows_its_progress_and_outlives_the_host_that_ctl_has_asked(self):
+        first, second, _ = hosts.start(self, 'entities', 3)
+        self.assertEqual(first.call('/shelf/used/put')[0], 200)
+        ctl.do(first, 'entities')
+        file = pathlib.Path(second.directory, 'in')
+        file.write_text('\n'.join(
+            json.dumps({'type': 'shelf', 'key': f'k{n}', 'state': {'count': n}, 'timers': []})
+            for n in range(3000)), 'utf-8')
+        code, shown = run_on_terminal(first, 'entities', 'import', file, on_progress=first.kill)
+        self.assertEqual(code, 0, shown)
+        self.assertRegex(shown, '(?s)checks [#.]+ [0-9]+ %.*imports [#.]+ [0-9]+ %')
+        self.assertEqual(ctl.do(second, 'entities'), 'store::shelf: 3001\n')
+        self.assertRegex(run_on_terminal(second, 'entities', 'export', f'{file}2')[1],
+                         'exports [#.]+ [0-9]+ %')
+
     def test_an_actor_keeps_what_it_did_before_an_error_and_says_so(self):
         host, = hosts.start(self, 'actor', 1)
         self.assertEqual(host.call('/shelf/put', {'count': -7}), error(422, 'too few', True))
@@ -131,6 +163,15 @@ class MessagesTest(unittest.TestCase):
         ctl.do(first, 'remove-group', 'east')
         for path in ('/shelf/east', '/shelf/west', '/shelf/secret', '/vault/secret'):
             self.assertEqual(first.call(path + '/look')[0], 404, path)
+
+    def test_the_commands_for_tasks_name_a_shard_that_has_no_leader(self):
+        first, second = hosts.start(self, 'entities', 2)
+        ctl.do(first, 'tasks')
+        second.kill()
+        for words in ['tasks'], ['retry-tasks'], ['fail-task', 'unknown']:
+            code, _, said = ctl.run(first.raft_port, *words, timeout=2)
+            self.assertNotEqual(code, 0, words)
+            self.assertRegex(said, 'entities-[0-9]+ (has no leader|gives no result)')
 
     def test_without_a_quorum_the_error_tells_the_truth(self):
         cluster = hosts.start(self, 'actor', 2, '--troupe.request-timeout=3s')

@@ -33,6 +33,8 @@ class Payments(http.server.HTTPServer):
         super().__init__(('127.0.0.1', 0), PaymentHandler)
         self.rng, self.failure_rate = random.Random(SEED), 0.2
         self.charges, self.cancelled, self.attempts = {}, set(), collections.Counter()
+        self.answers = threading.Event()
+        self.answers.set()
         threading.Thread(target=self.serve_forever, daemon=True).start()
         test.addCleanup(self.server_close)
         test.addCleanup(self.shutdown)
@@ -42,6 +44,7 @@ class Payments(http.server.HTTPServer):
 
     def take(self, key, form):
         self.attempts[key] += 1
+        self.answers.wait(120)
         fails = self.rng.random() < self.failure_rate or form.get('card') == 'no answer'
         if fails and form.get('card') != 'no answer' and self.rng.random() < 0.5:
             return 503
@@ -119,9 +122,11 @@ class ShopTest(unittest.TestCase):
         self.payments.failure_rate = 0.2
         killed.start().await_api()
         reader.start()
-        paused.process.send_signal(signal.SIGSTOP)
+        for stopped in reader, paused:
+            stopped.process.send_signal(signal.SIGSTOP)
         await_orders()
-        paused.process.send_signal(signal.SIGCONT)
+        for stopped in reader, paused:
+            stopped.process.send_signal(signal.SIGCONT)
         ctl.do(killed, 'may-stop', f'127.0.0.1:{replaced.raft_port}')
         replaced.kill()
         shutil.rmtree(f'{replaced.directory}/data')
@@ -195,13 +200,30 @@ class ShopTest(unittest.TestCase):
                      'entity_request_errors_total{type="cart",message="add"} 0',
                      'entity_handler_errors_total{type="order",message="task/charge"} 3'):
             self.assertIn(f'troupe_{line}\n', page)
-        self.assertRegex(page, r'request_seconds_count{type="cart",message="add"} [1-9]')
+        for series in ('request_seconds_count{type="cart",message="add"}', 'bytes{type="stock"}',
+                       'handler_seconds_count{type="cart",message="add"}'):
+            self.assertRegex(page, f'troupe_entity_{series} [1-9]')
         ctl.do(host, 'fail-task', task['id'])
         self.assertEqual(ctl.do(host, 'tasks'), 'no task is pending\n')
         ctl.do(host, 'health')
         self.assertEqual(self.insist('/stock/pot/view'), STOCK['pot'])
         host.process.terminate()
         self.assertEqual(host.end(), 0)
+
+    def test_an_attempt_that_ends_after_a_freeze_changes_nothing_until_the_thaw(self):
+        self.start(1)
+        host, self.payments.failure_rate = self.cluster[0], 0
+        self.payments.answers.clear()
+        self.insist('/cart/ann/add', {'item': 'pot'})
+        self.insist('/cart/ann/checkout', {'card': 'good'})
+        nodes.await_until('an attempt', lambda: self.payments.attempts, 120)
+        ctl.do(host, 'entities', 'freeze')
+        frozen = ctl.do(host, 'entities', 'export', '-')
+        self.payments.answers.set()
+        nodes.await_until('the charge', lambda: self.payments.charges, 120)
+        self.assertEqual(ctl.do(host, 'entities', 'export', '-'), frozen)
+        ctl.do(host, 'entities', 'thaw')
+        nodes.await_until('the last task', self.final_states, 120)
 
     def test_the_feed_and_the_commands_for_tasks_serve_the_shards_that_are_left(self):
         self.start(1)
@@ -236,6 +258,9 @@ class ShopTest(unittest.TestCase):
         self.assertEqual(run('fail-task', task['id'])[0], 0)
         code, _, said = run('fail-task', task['id'])
         self.assertTrue(code != 0 and lost in said, 'the lost shard may have that task')
+        code, out, said = run('--json', 'tasks')
+        self.assertEqual((code, json.loads(out)['count']), (ctl.DEGRADED, 0), said)
+        self.assertIn('1 of 16 shards are left out', said)
 
 
 if __name__ == '__main__':

@@ -14,7 +14,9 @@
 #include "actors/operations/monitoring/stall_detector.h"
 #include "actors/operations/service/periodic.h"
 #include "actors/operations/service/stop_signals.h"
+#include "actors/operations/status/json_text.h"
 #include "actors/prometheus/raft_metrics.h"
+#include "actors/protocol/recorder/key_text.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -31,8 +33,6 @@ namespace {
 
 constexpr char page_style[] =
 #include "actors/operations/monitoring/page.css.inc"
-#include "actors/operations/status/json_text.h"
-#include "actors/protocol/recorder/key_text.h"
     ;
 
 // How a policy names the only element of this kind that the page has.

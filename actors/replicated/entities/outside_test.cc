@@ -96,6 +96,18 @@ TEST_F(outside_test, a_task_has_one_response_and_outlives_its_entity_but_not_a_f
   EXPECT_EQ(tasks().count, 0U);
 }
 
+TEST_F(outside_test, an_attempt_that_ends_in_a_frozen_shard_has_its_response_after_the_thaw) {
+  tell("a", {.to = {"x"}});
+  const auto result = report(due().at(0), 7);
+  const auto before = exported();
+  write(bytes_of({own_request::freeze{1}}));
+  write(result);
+  EXPECT_EQ(exported(), before);
+  write(bytes_of({own_request::freeze{0}}));
+  write(result);
+  EXPECT_EQ(read<clerk>("a"), "7");
+}
+
 TEST_F(outside_test, a_failed_task_waits_for_its_backoff_and_holds_up_no_other) {
   tell("a", {.to = {"x", "y"}});
   const auto first = due();
@@ -189,7 +201,8 @@ TEST_F(outside_test, an_import_keeps_the_ids_of_timers_and_tasks_also_if_two_sha
   begin_cluster();
   write_all({bytes_of({own_request::freeze{1}}), import_of(lines), import_of(lines)});
   write(import_of(lines));
-  EXPECT_TRUE(due().empty() && !leader_->due());
+  EXPECT_TRUE(error_in(query(bytes_of({own_request::due_tasks{}}))) == raft_errc::not_ready);
+  EXPECT_FALSE(leader_->due());
   write(bytes_of({own_request::freeze{0}}));
   ASSERT_EQ(due().size(), 1U);
   EXPECT_EQ(due()[0].entry, task);

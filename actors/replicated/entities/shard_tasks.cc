@@ -6,10 +6,11 @@ namespace troupe::entity_detail {
 
 std::string due_tasks(const shard_store& store, const task_poll& poll) {
   constexpr size_t full_batch = 4 << 20;
+  if (store.content().is_frozen) return error_result(make_error(raft_errc::not_ready));
   const auto& tasks = store.content().tasks;
   task_batch found;
   for (auto [type, left] : poll.wanted) {
-    if (store.content().is_frozen || !tasks.by_type().contains(type)) continue;
+    if (!tasks.by_type().contains(type)) continue;
     size_t bytes = 0;
     for (const auto& [due, agenda_id] : tasks.by_type().at(type)) {
       if (left == 0 || bytes >= full_batch || due > store.asked().now().value) break;
@@ -34,8 +35,11 @@ std::string list_tasks(const shard_store& store) {
   return result_with(found);
 }
 
-// A task that has had its response is gone, so a repeated report does nothing.
+// A task that has had its response is gone, so a repeated report does nothing. In a frozen shard
+// the reports wait, since a response would change the entities during an export.
 std::string task_evaluation::take_reports(const task_reports& reports) {
+  if (store_.content().is_frozen)
+    return result_with(task_receipt{{}, "an operator has frozen the entities"});
   const translator to_own(reports.result_types, store_.program().description().types,
                           translator::part::result);
   task_receipt receipt;

@@ -67,9 +67,11 @@ class task_courier final : public courier {
     return only({own_request::due_tasks{}, codec::encode(asked)});
   }
 
+  // A frozen shard answers `not_ready`. It takes no reports, so they wait for the poll after the
+  // thaw.
   bool deliver(std::string_view result) override {
     const auto found = value_in_result<task_batch>(result);
-    if (!found) return false;
+    if (!found) return error_in(result) == raft_errc::not_ready;
     std::set<type_hash> without_worker;
     for (const auto& task : *found) {
       const auto m = shard_.address(task.entry).value();

@@ -2,6 +2,7 @@
 
 #include <tuple>
 
+#include "absl/strings/numbers.h"
 #include "actors/protocol/messages/errors.h"
 #include "actors/runtime/compat/errors.h"
 
@@ -65,11 +66,11 @@ std::string reused_key_result() {
 
 // Released results have no mark for a refusal of the library, so each is known by its bytes.
 bool is_declined(std::string_view result, machine_version needed) {
-  if (error_in(result) != raft_errc::not_ready)
-    return result == full_machine_result() || result == reused_key_result();
-  for (uint64_t running = 0; running < needed.value; ++running)
-    if (result == error_result(too_early_error(needed, running))) return true;
-  return false;
+  const auto text = compat::to_plain(error_in(result)).text;
+  uint64_t running = 0;
+  if (absl::SimpleAtoi(text.substr(text.rfind(' ') + 1), &running))
+    return result == error_result(too_early_error(needed, running));
+  return result == full_machine_result() || result == reused_key_result();
 }
 
 caf::error too_early_error(machine_version needed, uint64_t running) {

@@ -92,9 +92,10 @@ absl::StatusOr<action> parse_entities(words args) {
 
 // -- tasks ----------------------------------------------------------------------------------------
 
-exit_code note_left_out(const absl::Status& error) {
-  return error.ok() ? done
-                    : say(degraded, absl::StrCat("some shards are left out: ", error.message()));
+exit_code note_left_out(const shard_set& shards, size_t answered, const absl::Status& first_error) {
+  if (first_error.ok()) return done;
+  return say(degraded, absl::StrCat(shards.size() - answered, " of ", shards.size(),
+                                    " shards are left out: ", first_error.message()));
 }
 
 command_result list_tasks(shard_set& shards, const choices& chosen) {
@@ -119,19 +120,19 @@ command_result list_tasks(shard_set& shards, const choices& chosen) {
     }
   }
   if (count > listed.size()) absl::StrAppend(&text, "and ", count - listed.size(), " more\n");
-  if (count == 0) TROUPE_TRY(error);
-  print_result(chosen, {{"count", count}, {"tasks", listed}},
-               count == 0 ? "no task is pending\n" : text);
-  return note_left_out(error);
+  if (all.empty()) TROUPE_TRY(error);
+  if (count == 0 && error.ok()) text = "no task is pending\n";
+  print_result(chosen, {{"count", count}, {"tasks", listed}}, text);
+  return note_left_out(shards, all.size(), error);
 }
 
 command_result retry_tasks(shard_set& shards, const choices& chosen) {
   const auto [all, error] = shards.ask_all<uint64_t>({own_request::retry_tasks{}});
   const auto count = std::reduce(all.begin(), all.end());
-  if (count == 0) TROUPE_TRY(error);
+  if (all.empty()) TROUPE_TRY(error);
   print_result(chosen, {{"retried", count}},
                absl::StrCat(count, " due again; `tasks` shows those that still fail\n"));
-  return note_left_out(error);
+  return note_left_out(shards, all.size(), error);
 }
 
 command_result fail_task(const std::string& id, shard_set& shards, const choices& chosen) {

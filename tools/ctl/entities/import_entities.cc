@@ -75,7 +75,8 @@ class import_pass {
   absl::StatusOr<std::string> key_in(const std::string& line) {
     TROUPE_TRY_LET(const nlohmann::json object,
                    codec::parse_json(line, {codec::max_state_depth, max_entity_line_bytes}));
-    has_effects_ |= object.contains("timers") || object.contains("tasks");
+    for (const auto* name : {"timers", "tasks"})
+      has_effects_ |= object.contains(name) && !object[name].empty();
     const auto key =
         object.contains("key") ? codec::from_parsed_json(text_, object["key"]).value_or("") : "";
     auto found = codec::decode<std::string>(key);

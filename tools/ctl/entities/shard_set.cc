@@ -27,7 +27,9 @@ absl::StatusOr<shard_set> shard_set::of(session& s) {
   for (const auto& [name, group] : found.groups)
     count = std::max(count,
                      entity_detail::shards_of_kind(group.newest().value_or(proto::Group()).kind()));
-  if (count == 0) return absl::FailedPreconditionError("these hosts have no entities");
+  if (count == 0)
+    return absl::FailedPreconditionError(
+        "these hosts have no entities, or have not created their shards yet");
   return shard_set(s, std::move(found), count);
 }
 
@@ -35,11 +37,27 @@ std::optional<outcome> shard_set::attempt(size_t shard, const own_entry& request
   const auto& name = entity_detail::group_of_shard(shard);
   auto& at = sessions_[shard];
   if (!at && found_.groups.contains(name))
-    if (auto opened = session_at(*first_, found_, name); opened.ok())
+    if (auto opened = session_at(*given_, found_, name); opened.ok())
       at.emplace(*std::move(opened));
   if (!at) return std::nullopt;
   return is_shard_command(request) ? ask_for_outcome(*at, propose{{}, only(request)})
                                    : ask_for_outcome(*at, read{{}, only(request)});
+}
+
+// The host that ctl has asked so far may be the one that has failed.
+void shard_set::survey_again() {
+  auto again = survey_hosts(replacement_ ? *replacement_ : *given_);
+  for (const auto& [id, address] : found_.known) {
+    if (again.ok()) break;
+    if (auto other = given_->node.connect_to(address, given_->chosen.patience, id); other.ok())
+      again = survey_hosts(replacement_.emplace(session{*std::move(other), given_->chosen}));
+  }
+  if (again.ok()) {
+    found_ = *std::move(again);
+  } else {  // no host answers, and each further shard would wait as long
+    found_.groups.clear();
+    has_waited_ = true;
+  }
 }
 
 absl::StatusOr<std::string> shard_set::result_of(size_t shard, const own_entry& request) {
@@ -64,7 +82,7 @@ absl::StatusOr<std::string> shard_set::result_of(size_t shard, const own_entry& 
       return absl::FailedPreconditionError(for_terminal(compat::to_plain(error_in(result)).text));
     }
     sessions_[shard].reset();
-    if (auto again = survey_hosts(*first_); again.ok()) found_ = *std::move(again);
+    survey_again();
   }
   const auto why = name + (has_leader() ? " gives no result: " + std::string(to_string(code))
                                         : " has no leader");

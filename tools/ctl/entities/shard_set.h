@@ -22,7 +22,7 @@ class shard_set {
   // `s` must outlive the result.
   static absl::StatusOr<shard_set> of(session& s);
 
-  const session& first_session() const { return *first_; }
+  const session& first_session() const { return *given_; }
   size_t size() const { return sessions_.size(); }
   size_t shard_of(const std::string& key) const { return entity_detail::shard_of(key, size()); }
 
@@ -34,15 +34,15 @@ class shard_set {
     if (auto value = value_in_result<Result>(result)) return *std::move(value);
     return absl::FailedPreconditionError(unknown_request);
   }
-  // A shard that fails has an empty result, and does not keep the others from being asked.
+  // Returns the results of the shards that answer, and the error of the first one that does not.
   template <class Result>
   std::pair<std::vector<Result>, absl::Status> ask_all(const own_entry& request) {
     std::vector<Result> all;
     absl::Status first_error;
-    while (all.size() < size()) {
-      auto one = ask<Result>(all.size(), request);
+    for (size_t shard = 0; shard < size(); ++shard) {
+      auto one = ask<Result>(shard, request);
       first_error.Update(one.status());
-      all.push_back(std::move(one).value_or(Result()));
+      if (one.ok()) all.push_back(*std::move(one));
     }
     return {std::move(all), first_error};
   }
@@ -58,12 +58,14 @@ class shard_set {
 
  private:
   shard_set(session& s, all_groups found, size_t count)
-      : first_(&s), found_(std::move(found)), sessions_(count) {}
+      : given_(&s), found_(std::move(found)), sessions_(count) {}
 
   absl::StatusOr<std::string> result_of(size_t shard, const own_entry& request);
   std::optional<outcome> attempt(size_t shard, const own_entry& request);
+  void survey_again();
 
-  session* first_;
+  session* given_;
+  std::optional<session> replacement_;  // with another host, once that of `given_` has failed
   all_groups found_;
   std::vector<std::optional<session>> sessions_;
   bool has_waited_ =

@@ -56,6 +56,22 @@ TEST_F(sleep_test, the_first_request_after_a_sleep_is_served_at_any_host) {
   EXPECT_EQ(elections(), 1U);
 }
 
+TEST_F(sleep_test, a_sleeping_leader_can_be_barred_and_hands_over_when_a_successor_returns) {
+  begin();
+  run_for(10s);
+  const auto old = leader();
+  const auto [near, far] = others(old);
+  core::member_change bar{core::member_change::kind::set_never_campaigns};
+  bar.nodes[old].never_campaigns = bar.nodes[far].never_campaigns = true;
+  at(near).kill();
+  const admin_request order{{}, change_members{{bar}}};
+  ASSERT_EQ(await(send<admin_reply>(all().door(g(), old), order)).reply.code, raft_errc::none);
+  run_for(2s);  // a transfer to the host that was just killed fails
+  for (int i = 0; i < 300; ++i, run_for(100ms)) ASSERT_TRUE(write(old));
+  restart(near);
+  EXPECT_TRUE(within(90s, [&, id = near] { return leader() == id; }));
+}
+
 TEST_F(sleep_test, an_order_to_upgrade_does_not_take_sleeping_members_for_silent_ones) {
   begin();
   run_for(10s);

@@ -225,8 +225,9 @@ bool leader::is_idle() const {
                        evaluations_.applied() == last.index && !protocol_.members().joint();
   const bool has_requests = !gathering_.empty() || reads_.has_unconfirmed() ||
                             !evaluations_.empty() || members_.is_changing() || transfer();
-  return settled && !has_requests && relief_.can_serve() && !members_.doubts_own_address() &&
-         node().now->heartbeats() && !node().now->uses_lease();
+  const bool must_make_way = !protocol_.members().may_lead(node().id) && protocol_.successor(now());
+  return settled && !has_requests && !must_make_way && relief_.can_serve() &&
+         !members_.doubts_own_address() && node().now->heartbeats() && !node().now->uses_lease();
 }
 
 void leader::on_wake_up(const wake_up& m) {

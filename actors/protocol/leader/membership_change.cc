@@ -48,7 +48,7 @@ std::string membership_change::obstacle_to_settings(const core::membership& goal
   const auto voters = goal.voters();
   const auto may_lead = [&](node_id id) { return goal.may_lead(id); };
   const auto can_lead = [&](node_id id) {
-    return may_lead(id) && (!members.is_voter(id) || protocol_.answers(id, now));
+    return may_lead(id) && (!members.is_voter(id) || protocol_.is_alive(id, now));
   };
   return std::ranges::all_of(voters, may_lead) || std::ranges::any_of(voters, can_lead)
              ? ""

@@ -1,56 +1,20 @@
 // How requests get from their senders' threads to a front, in virtual time.
 #include "actors/replicated/sessions/request_intake.h"
 
-#include "actors/exactly_once.h"
-#include "actors/protocol/handle/raft_fixture.h"
-#include "actors/replicated/sessions/front.h"
+#include "actors/replicated/front_fixture.h"
 
 namespace troupe {
 namespace {
 
 using namespace std::chrono_literals;
 
-class request_intake_test : public virtual_raft_test {
+class request_intake_test : public front_fixture {
  protected:
   void SetUp() override {
-    auto o = options_of(node_id(1), network_);
-    o.genesis = members_of({1});
-    o.machine = exactly_once(o.machine);
-    nodes_.push_back(start_node(system_, std::move(o)).value());
-    ASSERT_TRUE(run_until([this] { return leader() != nullptr; }));
-    const auto plain = spawn_session(system_, nodes_[0], 1s);
-    auto settings = dynamic_cast<front&>(*caf::actor_cast<caf::abstract_actor*>(plain)).settings();
-    settings.session = 1;
-    settings.servers = {spawn_slow_server()};
-    front_ = front::start(system_, settings);
-  }
-  void TearDown() override {
-    nodes_[0].stop();
-    run();
+    front_fixture::SetUp();
+    front_ = front::start(system_, delayed_front([] { return 1ms; }));
   }
 
-  // Passes each bundle of writes on after 1 ms.
-  peer_actor spawn_slow_server() {
-    const auto relay = [this](caf::event_based_actor* self) -> caf::behavior {
-      const auto waiting = std::make_shared<std::pair<caf::response_promise, propose>>();
-      return {
-          [=, this](const propose& m) -> caf::result<outcome> {
-            ++bundles_;
-            *waiting = {self->make_response_promise(), m};
-            self->delayed_send(self, 1ms, wake{});
-            return caf::delegated<outcome>();
-          },
-          [=, this](const read& m) { return self->delegate(nodes_[0].server(), m); },
-          [=, this](const wake&) { waiting->first.delegate(nodes_[0].server(), waiting->second); }};
-    };
-    return caf::actor_cast<peer_actor>(system_.spawn(relay));
-  }
-
-  static propose write_of(const std::string& command) {
-    propose m;
-    m.commands.add(command);
-    return m;
-  }
   void ask(caf::event_based_actor* self, const caf::actor& whom, const auto& m) {
     self->request(whom, caf::infinite, m)
         .then([this](const outcome& o) { codes_.push_back(o.code); },
@@ -75,14 +39,13 @@ class request_intake_test : public virtual_raft_test {
   }
 
   caf::actor front_;
-  int bundles_ = 0;
   std::vector<raft_errc> codes_;
 };
 
 TEST_F(request_intake_test, what_waits_for_the_front_is_bounded_in_bytes) {
   size_t answers_before_the_front_ran = 0;
   as_one_sender([&](auto* self) {
-    ask(self, front_, write_of(std::string(request_intake::max_bytes, '1')));
+    ask(self, front_, write_of(std::string(max_waiting_bytes, '1')));
     ask(self, front_, write_of("1"));
     answers_before_the_front_ran = self->mailbox().size();
   });

@@ -1,9 +1,7 @@
 // Fronts that share their rounds, in virtual time, with callers that move from shard to shard.
 #include <random>
 
-#include "actors/exactly_once.h"
-#include "actors/protocol/handle/raft_fixture.h"
-#include "actors/replicated/sessions/front.h"
+#include "actors/replicated/front_fixture.h"
 #include "actors/replicated/sessions/round_pacer.h"
 
 namespace troupe {
@@ -11,57 +9,27 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class shared_rounds_test : public virtual_raft_test {
+class shared_rounds_test : public front_fixture {
  protected:
   static constexpr size_t shards = 16;
-  static constexpr duration timeout = 1s;
 
+  // One node stands for all shards. Each answers after 2 to 3 ms.
   void SetUp() override {
-    auto o = options_of(node_id(1), network_);
-    o.genesis = members_of({1});
-    o.machine = exactly_once(o.machine);
-    nodes_.push_back(start_node(system_, std::move(o)).value());
-    ASSERT_TRUE(run_until([this] { return leader() != nullptr; }));
-    const auto plain = spawn_session(system_, nodes_[0], timeout);
-    auto settings = dynamic_cast<front&>(*caf::actor_cast<caf::abstract_actor*>(plain)).settings();
-    settings.repeats_postponed = true;  // as for entities: one bundle is in flight
-    while (fronts_.size() < shards) {
-      settings.session = fronts_.size() + 1;
-      settings.servers = {spawn_shard(fronts_.size())};
-      fronts_.push_back(front::start(system_, settings));
+    front_fixture::SetUp();
+    for (size_t shard = 0; shard < shards; ++shard) {
+      auto options = delayed_front([this, shard]() -> std::optional<duration> {
+        if (shard >= running_) return std::nullopt;
+        return 2ms + static_cast<int>(rng_() % 1000) * 1us;
+      });
+      options.repeats_postponed = true;  // as for entities: one bundle is in flight
+      fronts_.push_back(front::start(system_, options));
     }
     front::share_rounds(fronts_);
   }
-  void TearDown() override {
-    nodes_[0].stop();
-    run();
-  }
 
-  // One node stands for all shards. Each answers after 2 to 3 ms.
-  peer_actor spawn_shard(size_t number) {
-    const auto relay = [this, number](caf::event_based_actor* self) -> caf::behavior {
-      const auto waiting = std::make_shared<std::pair<caf::response_promise, propose>>();
-      return {
-          [=, this](const propose& m) -> caf::result<outcome> {
-            if (number >= running_) return outcome{m.id, raft_errc::not_leader};
-            ++bundles_;
-            *waiting = {self->make_response_promise(), m};
-            self->delayed_send(self, 2ms + static_cast<int>(rng_() % 1000) * 1us, wake{});
-            return caf::delegated<outcome>();
-          },
-          [=, this](const wake&) { waiting->first.delegate(nodes_[0].server(), waiting->second); }};
-    };
-    return caf::actor_cast<peer_actor>(system_.spawn(relay));
-  }
-
-  static propose one_write() {
-    propose m;
-    m.commands.add("1");
-    return m;
-  }
   void write_on(caf::event_based_actor* self, int left) {
     if (left == 0) return self->quit();
-    self->request(fronts_[rng_() % running_], caf::infinite, one_write())
+    self->request(fronts_[rng_() % running_], caf::infinite, write_of("1"))
         .then(
             [=, this, sent = now()](const outcome& o) {
               EXPECT_EQ(o.code, raft_errc::none);
@@ -85,7 +53,7 @@ class shared_rounds_test : public virtual_raft_test {
   std::vector<caf::actor> fronts_;
   std::minstd_rand rng_;     // NOLINT(cert-msc32-c,cert-msc51-cpp): each run is the same
   size_t running_ = shards;  // the other shards have no leader
-  int answered_ = 0, bundles_ = 0;
+  int answered_ = 0;
   duration longest_{};
 };
 
@@ -105,7 +73,7 @@ TEST_F(shared_rounds_test, shards_that_are_down_delay_the_others_only_once) {
   running_ = 1;
   const auto end = now() + 3 * timeout;
   for (duration allowed = round_pacer::longest_round + 3ms; now() < end; allowed = 3ms) {
-    for (size_t i = running_; i < shards; ++i) caf::anon_send(fronts_[i], one_write());
+    for (size_t i = running_; i < shards; ++i) caf::anon_send(fronts_[i], write_of("1"));
     run();
     run_callers(1, 10);
     ASSERT_LE(longest_, allowed);

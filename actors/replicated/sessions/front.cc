@@ -237,7 +237,7 @@ void front::send_reads(bundle& r) {
   read m{{}, {}, options_.reads};
   if (wrapper_) m.queries.add(wrapper_->envelope_for(std::span(r.calls).subspan(r.results.size())));
   m.queries.add_all(unanswered);
-  m.most = byte_count(request_queue::max_bytes);
+  m.most = byte_count(max_waiting_bytes);
   const auto again = clock().now() + options_.attempt_timeout;
   const read_attempt attempt{r.number, ++r.attempt, servers_.position(), r.results.size()};
   const auto then = [this, attempt](caf::message_id id, const outcome& o) {

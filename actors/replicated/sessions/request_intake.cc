@@ -9,7 +9,7 @@ request_intake::pushed request_intake::push(encoded_request& request, frames_vie
   const std::lock_guard lock(mutex_);
   if (is_closed_) return pushed::closed;
   // A request that is too large by itself gets to the front, which says so.
-  if (bytes() >= max_bytes) return pushed::full;
+  if (bytes() >= max_waiting_bytes) return pushed::full;
   // Under the mutex, or the round could take the others and leave this request without a wake-up.
   const bool awaits_round = rounds && rounds->on_request(request.arrived);
   has_read_ |= request.kind->is_read;

@@ -14,6 +14,10 @@
 
 namespace troupe {
 
+// The bound on the requests in a front's intake, and again on those in its request_queue, including
+// an estimate for each caller. Further requests are answered `busy`.
+inline constexpr size_t max_waiting_bytes = 32 << 20;
+
 struct encoded_request {
   compat::requester from;
   const request_kind* kind = nullptr;
@@ -27,8 +31,6 @@ struct encoded_request {
 // Thread safe.
 class request_intake {
  public:
-  static constexpr size_t max_bytes = 32 << 20;
-
   struct load {
     std::vector<encoded_request> requests;
     frames items;  // of all requests, in their order

@@ -10,7 +10,7 @@ namespace troupe {
 namespace {
 
 constexpr size_t call_cost = sizeof(request_queue::call) + 64;
-constexpr size_t full_bundle = bundle_pacer::many_bytes, many_bundles = 8;
+constexpr size_t many_bundles = 8;
 // The most bundles of writes in flight. Only one bundle of reads is allowed, since a second one
 // could see an older state than the first.
 constexpr size_t max_writes = 4;
@@ -23,7 +23,7 @@ request_queue::lane other(request_queue::lane l) {
 }
 
 bool has_room(const request_queue::bundle& r) {
-  return !r.closed && r.items.bytes().size() < full_bundle;
+  return !r.closed && r.items.bytes().size() < bundle_pacer::many_bytes;
 }
 
 retry_queue<request_queue::bundle> new_lane(uint64_t session) {
@@ -46,10 +46,10 @@ void request_queue::add(encoded_request request, frames_view items, uint64_t sen
   replies_.on_request();
   pacer_.on_request();
   const auto cost = items.bytes().size() + call_cost;
-  if (!tag || bytes_ + cost > max_bytes) {
-    const auto why = !tag               ? raft_errc::invalid
-                     : cost > max_bytes ? raft_errc::too_large
-                                        : raft_errc::busy;
+  if (!tag || bytes_ + cost > max_waiting_bytes) {
+    const auto why = !tag                       ? raft_errc::invalid
+                     : cost > max_waiting_bytes ? raft_errc::too_large
+                                                : raft_errc::busy;
     return refuse(request, why);
   }
   bytes_ += cost;
@@ -218,7 +218,8 @@ bool request_queue::keep_postponed(instant now) {
 bool request_queue::move_postponed_to_next() {
   auto &all = lanes_[writes], &waiting = lanes_[reads];
   auto& from = all.oldest();
-  if (all.size() == 1 || from.items.bytes().size() >= many_bundles * full_bundle) return false;
+  if (all.size() == 1 || from.items.bytes().size() >= many_bundles * bundle_pacer::many_bytes)
+    return false;
   auto& to = *all.find(from.number + 1);
   if (waiting.find(to.after) != nullptr) return false;
   for (size_t i = 0; i < waiting.size(); ++i)

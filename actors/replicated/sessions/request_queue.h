@@ -22,10 +22,6 @@ namespace troupe {
 
 class request_queue {
  public:
-  // The bound on the size of all queued requests, including an estimate for each caller. A request
-  // that would exceed it is answered `busy`.
-  static constexpr size_t max_bytes = 32 << 20;
-
   struct call {
     compat::requester from;
     const request_kind* kind = nullptr;

@@ -20,8 +20,8 @@
 //
 // Some calls have further codes: see their comments and errors.h.
 //
-// The order of calls that are under way at the same time is any, also for calls of one thread: wait
-// for a write, or an order, before you ask for something that depends on it.
+// Calls that are open at the same time have no guaranteed order, even those of one thread. Wait for
+// the answer to a write or an `order` before you make a call that depends on it.
 //
 // Beside <unistd.h>, `using namespace troupe` makes the name `read` ambiguous: write ::read.
 //
@@ -111,7 +111,7 @@ class raft {
   // -- writes -----------------------------------------------------------------------------------
 
   // Replicates one command. The machine's result comes when a write quorum has the command on disk
-  // and the leader has applied it. Commands of one thread keep their order.
+  // and the leader has applied it.
   std::future<reply> write(std::string_view command, write_options how = {});
   void write(std::string_view command, callback done, write_options how = {});
   // Reports no outcome. Any code but `none` means that nothing happened.

@@ -58,11 +58,11 @@ exit_code report_host(const choices& chosen, node_id host, const std::string& di
   const auto advice = hand_over_dir(dir);
   return print_result(
       chosen, {{"node", host.value}, {"groups", groups}, {"data_dir", dir}},
-      absl::StrCat("host ", host.value, " is the only member of ", groups,
-                   " groups: start it, start the other hosts empty, and `ctl add-host` "
-                   "each\nif the hosts manage themselves, as those of entities do, start the "
-                   "others with --troupe.join instead\n",
-                   advice));
+      absl::StrCat(
+          "host ", host.value, " is the only member of ", groups,
+          " groups: start it, and start the other hosts empty, with --troupe.join\n"
+          "if you place replicas by hand, leave that option out, and `ctl add-host` each\n",
+          advice));
 }
 
 // -- restore --------------------------------------------------------------------------------------

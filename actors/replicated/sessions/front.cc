@@ -15,10 +15,6 @@ namespace {
 
 constexpr std::chrono::seconds deadline_check_interval(1);
 
-bool is_exit(const compat::content& message) {
-  return message.match_elements<caf::exit_msg>() && message.get_as<caf::exit_msg>(0).reason;
-}
-
 // Returns the commands or queries of the message, and fills in what follows from it.
 frames encode(const compat::content& message, encoded_request& request) try {
   if (request.kind->trace_of != nullptr) request.trace = request.kind->trace_of(message);
@@ -103,8 +99,6 @@ const request_kind* front::kind_of(const compat::content& message) const {
 // Runs in the sender's thread, so it uses only what is constant or thread safe.
 bool front::intercept(const compat::mail& mail, compat::context* where) {
   if (mail.mid.is_response()) return false;
-  // Requests that come behind an exit message stay behind it.
-  if (is_exit(mail.content())) intake_.close();
   const auto* keyed = options_.make_wrapper ? request_in(mail.content()) : nullptr;
   const auto& message = keyed != nullptr ? compat::content_of(*keyed) : mail.content();
   const auto* kind = kind_of(message);

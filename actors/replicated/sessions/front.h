@@ -92,6 +92,8 @@ class front final
   };
 
   bool intercept(const compat::mail& mail, compat::context* where) override;
+  // Later requests go into the mailbox, so they stay behind the exit message.
+  void on_exit_enqueued() override { intake_.close(); }
   const request_kind* kind_of(const compat::content& message) const;
   void take_requests();
   void on_tick(const tick& t);

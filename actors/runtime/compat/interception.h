@@ -5,6 +5,7 @@
 
 #include "actors/runtime/compat/mail.h"
 #include "caf/local_actor.hpp"
+#include "caf/system_messages.hpp"
 
 namespace troupe::compat {
 
@@ -17,18 +18,33 @@ class intercepting : public Base {
 
 #if TROUPE_CAF_1
   bool enqueue(caf::mailbox_element_ptr m, context* where) override {
-    return intercept(*m, where) || Base::enqueue(std::move(m), where);
+    if (intercept(*m, where)) return true;
+    const bool exits = is_exit(*m);
+    const bool is_accepted = Base::enqueue(std::move(m), where);
+    if (exits) on_exit_enqueued();
+    return is_accepted;
   }
 #else
   using Base::enqueue;
   void enqueue(caf::mailbox_element_ptr m, context* where) override {
-    if (!intercept(*m, where)) Base::enqueue(std::move(m), where);
+    if (intercept(*m, where)) return;
+    const bool exits = is_exit(*m);
+    Base::enqueue(std::move(m), where);
+    if (exits) on_exit_enqueued();
   }
 #endif
 
  private:
+  static bool is_exit(const mail& m) {
+    return m.content().match_elements<caf::exit_msg>() &&
+           m.content().get_as<caf::exit_msg>(0).reason;
+  }
+
   // Returns whether it has taken the message. Any number of threads call it at once.
   virtual bool intercept(const mail& m, context* where) = 0;
+  // An exit message is in the mailbox, so any message that is not intercepted from now on is behind
+  // it. Runs in the sender's thread.
+  virtual void on_exit_enqueued() = 0;
 };
 
 // Stands in for the promise of an intercepted message: CAF 1.x makes one only in a handler. It

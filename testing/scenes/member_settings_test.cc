@@ -54,6 +54,13 @@ TEST_F(member_settings_test, no_timeout_order_or_restart_makes_a_barred_voter_le
   EXPECT_EQ(order(transfer{far_}), raft_errc::none);
 }
 
+TEST_F(member_settings_test, a_transfer_to_any_voter_says_so_if_all_others_are_barred) {
+  play_with_far_voter();
+  ASSERT_EQ(order(bar({near_})), raft_errc::none) << reply_.why;
+  EXPECT_EQ(order(transfer{}), raft_errc::not_allowed);
+  EXPECT_EQ(reply_.why, "the other voters never campaign");
+}
+
 TEST_F(member_settings_test, a_leader_that_is_barred_hands_over_unless_no_other_could_lead) {
   auto& s = play_with_far_voter();
   EXPECT_EQ(order(bar({leader_, near_})), raft_errc::invalid);

@@ -7,6 +7,16 @@
 #include "proto/trace.h"
 
 namespace troupe {
+namespace {
+
+bool others_never_campaign(const core::membership& members, node_id self) {
+  auto others = members.voters();
+  others.erase(self);
+  return !others.empty() &&
+         std::ranges::none_of(others, [&](node_id id) { return members.may_lead(id); });
+}
+
+}  // namespace
 
 leadership_transfer::~leadership_transfer() {
   if (transfer_) transfer_->answer({raft_errc::outcome_unknown, {}, {}, "it was deposed"});
@@ -31,6 +41,8 @@ bool leadership_transfer::on_order(node_id to, bool members_change, instant now,
     return refuse(raft_errc::not_allowed, absl::StrCat("node ", to.value, " never campaigns"));
   if (directories_.is_replaced(to)) return reply(refusal_of_replaced(node_.id, to));
   if (!to) to = protocol_.successor(now);
+  if (!to && others_never_campaign(protocol_.members(), node_.id))
+    return refuse(raft_errc::not_allowed, "the other voters never campaign");
   if (!to) return refuse(raft_errc::not_ready, "no other voter answers");
   begin({to, now + timeout, answer});
   return true;

@@ -7,6 +7,8 @@
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 
+#include "proto/trace_subject.h"
+
 namespace troupe::trace {
 namespace {
 
@@ -79,6 +81,16 @@ TEST_F(trace_test, severity_and_place_are_those_of_the_event) {
   EXPECT_EQ(lines[1].severity, google::GLOG_WARNING);
   EXPECT_EQ(lines[2].severity, google::GLOG_INFO);
   EXPECT_EQ(lines[2].number, here - 1);
+}
+
+// An actor learns the name of its group in its first slice.
+TEST_F(trace_test, an_event_starts_with_the_name_that_its_subject_has_by_then) {
+  std::string name;
+  const subject of(name);
+  TROUPE_EVENT(info) << "before";
+  name = "shard-1";
+  TROUPE_EVENT(info) << "after";
+  EXPECT_EQ(texts(), (expected{"before", "[shard-1] after"}));
 }
 
 TEST_F(trace_test, an_event_starts_with_the_spans_around_it) {

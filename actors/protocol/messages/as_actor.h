@@ -86,7 +86,6 @@ struct basic_actor : Base {
   typename Class::handle::behavior_type begin(typename Class::options o) {
     lifetime::manage(this);
     group_name = group_name_in(o);
-    const trace::subject of(group_name);
     me = std::make_unique<Class>(this, std::move(o));
     return me->behavior();
   }

@@ -91,8 +91,7 @@ class payers final : public actor_guests {
     if (nonces_.emplace(id, t.nonce).first->second != t.nonce) complain("two tasks have one id");
     ++attempts_[t.nonce];
     auto& chance = where().chance;
-    if (chance.chance(0.3))
-      return compat::deliver(promise, caf::make_message(make_error(raft_errc::unreachable)));
+    if (chance.chance(0.3)) return promise.deliver(make_error(raft_errc::unreachable));
     approved_.insert(t.nonce);
     call_after(std::chrono::milliseconds(chance.chance(0.1) ? 300 : 1),
                [promise, cents = t.cents]() mutable { promise.deliver(cents); });

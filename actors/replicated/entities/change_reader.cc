@@ -145,7 +145,7 @@ class change_reader final : public compat::event_actor {
 
   void fail(const caf::error& why) { respond(caf::make_message(why)); }
   void respond(caf::message m) {
-    compat::deliver(promise_, std::move(m));
+    promise_.deliver(std::move(m));
     quit();
   }
 

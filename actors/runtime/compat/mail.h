@@ -46,12 +46,6 @@ void enqueue(const caf::strong_actor_ptr& receiver, caf::strong_actor_ptr sender
 #endif
 }
 
-// Sends no empty response to a plain message, like a handler that returns nothing. CAF 0.17 would
-// send it, and CAF 1.x sends an error for a promise that is dropped.
-inline void deliver(caf::response_promise& promise, caf::message response) {
-  if (is_caf_1 || !promise.async() || !response.empty()) promise.deliver(std::move(response));
-}
-
 // The sender gets no answer at all, as when CAF 0.17 drops a promise.
 template <class Promise>
 void abandon([[maybe_unused]] Promise& promise) {

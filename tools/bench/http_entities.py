@@ -26,6 +26,8 @@ function request()
          'Content-Length: 7\r\n\r\n{"n":1}'
 end
 """
+# With this pause after each response, the writes come at a steady 2,000 a second or a little less.
+PAUSE = 'function delay() return 500 end'
 
 
 def start_host(number: int, directory: str, stack: contextlib.ExitStack) -> int:
@@ -77,6 +79,7 @@ def main() -> None:
             print(f'connect_entities {typed:.0f}/s, HTTP {plain:.0f}/s, with keys {keyed:.0f}/s')
             ratios.append((plain / typed, keyed / typed))
         print('median ratios:', *(f'{statistics.median(r):.2f}' for r in zip(*ratios)))
+        script.write_text(SCRIPT + PAUSE, 'ascii')
         for minute in range(1, given.minutes + 1):
             rate = http_rate(script, 60, with_keys=True)
             print(f'minute {minute}: {rate:.0f}/s, MiB:', *map(resident_mib, pids), flush=True)

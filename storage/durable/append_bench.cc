@@ -15,7 +15,7 @@
 #include "storage/durable/durable_storage.h"
 #include "storage/env/posix_env.h"
 #include "storage/memory_storage.h"
-#include "storage/rocksdb/on_rocksdb.h"
+#include "storage/on_rocksdb.h"
 #include "storage/test_batches.h"
 
 namespace troupe::storage {

@@ -12,6 +12,7 @@
 #include "actors/hosts/group_admin.h"
 #include "actors/hosts/routing.h"
 #include "actors/prometheus/host_metrics.h"
+#include "actors/protocol/handle/erased_system.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/replicated.h"
@@ -594,9 +595,8 @@ TEST_F(group_host_test, a_plain_node_refuses_a_write_for_a_group) {
 TEST_F(group_host_test, a_host_ends_with_its_system_though_its_handles_live_on) {
   std::optional<group_host> survivor;
   std::optional<raft> replica;
-  {
-    config prepared;
-    caf::actor_system system{prepared};
+  config prepared;
+  use_and_erase_system(prepared, [&](caf::actor_system& system) {
     auto o = options_for(1);
     o.resolve = in_process_network::resolver_of(std::make_shared<in_process_network>());
     survivor = start_group_host(system, std::move(o)).value();
@@ -604,9 +604,10 @@ TEST_F(group_host_test, a_host_ends_with_its_system_though_its_handles_live_on) 
     replica = survivor->find("a").value();
     await(*replica, until::leader_known());
     EXPECT_EQ(got(replica->write("")).result, "1");
-  }
+  });
   EXPECT_EQ(got(replica->write("")).code, raft_errc::shutting_down);
   EXPECT_FALSE(survivor->create("b", "counter").ok());
+  EXPECT_TRUE(survivor->shutdown());
   start_cluster(1);
   await(host(1).find("a").value(), until::leader_known());
   EXPECT_EQ(got(host(1).find("a").value().write("")).result, "2");

@@ -7,6 +7,7 @@
 #include "actors/network/peer_link.h"
 #include "actors/protocol/messages/addressing.h"
 #include "actors/protocol/messages/lifetime.h"
+#include "actors/runtime/compat/actor.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 
@@ -15,7 +16,7 @@ namespace {
 
 // Stands in for the server as the owner of a client's peer_links. A link exits with its owner and
 // asks it who leads, and a client has no server. It also stands in when no link is usable.
-caf::behavior link_owner(caf::event_based_actor* self) {
+caf::behavior link_owner(compat::event_actor* self) {
   lifetime::manage(self);
   return {[](const read& m) { return no_replica(m); },
           [](const propose& m) { return no_replica(m); }};

@@ -2,6 +2,7 @@
 #include <latch>
 #include <optional>
 
+#include "actors/protocol/handle/erased_system.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/runtime/compat/system.h"
 #include "caf/event_based_actor.hpp"
@@ -74,6 +75,28 @@ TEST(host_test, the_system_ends_although_a_callback_holds_the_handle_and_the_han
   EXPECT_EQ(got(node->status()).code, raft_errc::shutting_down);
   EXPECT_EQ(got(node->ensure_linearizable()).code, raft_errc::shutting_down);
   EXPECT_EQ(got(node->with_state_machine([](const machine&) {})), raft_errc::shutting_down);
+  EXPECT_TRUE(node->shutdown());
+}
+
+TEST(host_test, the_handle_of_a_leader_does_not_use_its_destroyed_system) {
+  std::optional<raft> node;
+  host_system::prepared config;
+  use_and_erase_system(config, [&](caf::actor_system& system) {
+    auto o = options_of(node_id(1), std::make_shared<in_process_network>());
+    o.genesis = members_of({1});
+    node = start_node(system, std::move(o)).value();
+    ASSERT_EQ(got(node->wait(until::leader_known(), patience)), waited::ok);
+    ASSERT_TRUE(got(node->read("", read_mode::lease)).ok());
+  });
+  constexpr auto ended = raft_errc::shutting_down;
+  EXPECT_EQ(got(node->write("x")).code, ended);
+  EXPECT_EQ(got(node->read("", read_mode::lease)).code, ended);
+  EXPECT_EQ(got(node->ensure_linearizable(patience, read_mode::lease)).code, ended);
+  EXPECT_EQ(got(node->order(transfer{})).code, ended);
+  EXPECT_EQ(got(node->subscribe(log_index(1)).next()).code, ended);
+  EXPECT_EQ(got(node->wait(until::leader_known(), patience)), waited::shutting_down);
+  EXPECT_EQ(node->on_leader_change([](leader_id) {}, [](leader_id) {}), ended);
+  EXPECT_FALSE(node->get_snapshot().ok());
   EXPECT_TRUE(node->shutdown());
 }
 

@@ -14,6 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/in_process.h"
+#include "actors/protocol/handle/erased_system.h"
 #include "actors/replicated/entities/sample_entities.h"
 #include "actors/replicated/types/own_request.h"
 #include "storage/on_disk.h"
@@ -259,6 +260,22 @@ TEST_F(entities_test, a_system_without_a_host_writes_reads_and_lists_over_tcp) {
   }
   self->request(remote, timeout, list_entities{})
       .receive([&](const entity_keys& page) { EXPECT_EQ(page.keys, list_all("", 10)); }, fail);
+}
+
+TEST_F(entities_test, the_handle_of_a_client_does_not_use_its_destroyed_system) {
+  start_cluster(1);
+  const auto address = absl::StrCat("127.0.0.1:", publish(host(1), {"127.0.0.1", 0}).value());
+  config of_client;
+  entity_handle<counter> remote;
+  use_and_erase_system(of_client, [&](caf::actor_system& client) {
+    remote = connect_entities<counter>(client, {address}).value();
+    const caf::scoped_actor self(client);
+    self->request(remote, timeout, key_in(0), add{2})
+        .receive([](int64_t /*total*/) {}, [](const caf::error& e) { FAIL() << to_text(e); });
+  });
+  caf::anon_send_exit(remote, caf::exit_reason::user_shutdown);
+  remote = nullptr;
+  EXPECT_EQ(ask(key_in(0), get{}), "2");
 }
 
 TEST_F(entities_test, a_timer_may_call_its_own_key_and_calls_may_go_in_a_circle) {

@@ -35,15 +35,25 @@ using refuser = refusal (*)(const content&);
 
 #if TROUPE_CAF_1
 
+// An actor whose handles may outlive the actor system. CAF would count each message to an exited
+// actor in that system. A message with a sender comes from a running actor, and is left to CAF.
 template <class Base>
-using droppable = Base;
+class droppable : public Base {
+ public:
+  using Base::Base;
+
+  bool enqueue(caf::mailbox_element_ptr mail, context* where) override {
+    if (!mail->sender && this->is_terminated()) return false;
+    return Base::enqueue(std::move(mail), where);
+  }
+};
 
 // Calls `on_exit` before those who monitor the actor hear of its exit, as CAF 0.17 does. CAF 1.x
 // calls it afterwards, so it must allow a second call. The actor must keep its first behavior.
 template <class Base>
-class actor_base : public Base {
+class actor_base : public droppable<Base> {
  public:
-  using Base::Base;
+  using droppable<Base>::droppable;
   ~actor_base() override {
     if (wrapper_ != nullptr) wrapper_->self = nullptr;
   }
@@ -111,7 +121,7 @@ class answering : public actor_base<Base> {
       }
       untaken_.push_back(std::move(call));
     }
-    return Base::enqueue(std::move(mail), where);
+    return actor_base<Base>::enqueue(std::move(mail), where);
   }
 
  protected:

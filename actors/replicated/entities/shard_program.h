@@ -85,7 +85,7 @@ class shard_program {
 
   const actor_description& description() const { return description_; }
   size_t shard_count() const { return shard_count_; }
-  // Each end is the greatest that a type declares.
+  // The maximum of the types' oldest versions, and of their newest: {0, 2} and {1, 1} give {1, 2}.
   version_range machine_versions() const { return versions_; }
   // In the order of the program's list.
   const std::vector<type_hash>& type_ids() const { return type_ids_; }

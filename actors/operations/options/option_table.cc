@@ -29,8 +29,8 @@ std::vector<option> of_place(member_options& m) {
        "and asks at every address of a name",
        everyone},
       {"expect_hosts", &m.management.expect_hosts,
-       "with join: so many new hosts found a cluster when they have met and none has one; 0: only "
-       "`ctl init` does",
+       "with join: the number of empty hosts that must meet before they create a new cluster; 0: "
+       "only `ctl init` creates one",
        hosts},
       {"cluster_name", &m.network.cluster_name,
        "a name of at most 128 bytes; this node connects to no node that has another name"},
@@ -83,7 +83,7 @@ std::vector<option> of_api(api_port_options& a) {
       {"api_address", &a.address, "host:port at which the public messages are served as JSON",
        programs},
       {"api_token_file", path_variable{&a.token_file},
-       "file with a bearer token on each line; without it, api_address must be one of loopback",
+       "file with a bearer token on each line; without it, api-address must be a loopback address",
        programs},
       {"api_tls_cert", path_variable{&a.tls_cert},
        "PEM file with the API port's certificate for HTTPS", programs},
@@ -99,8 +99,8 @@ std::vector<option> of_timing(option_values& v) {
   auto& c = v.member.node;
   return {
       {"election_timeout", &v.election_timeout,
-       "the shortest timeout, 3ms to 5min; the longest is twice that, the heartbeat interval a "
-       "third",
+       "3ms to 5min; sets election-timeout-min to this time, election-timeout-max to twice this "
+       "time, and heartbeat-interval to a third; cannot be combined with those three",
        programs},
       {"election_timeout_min", &c.timing.election_timeout_min,
        "lower bound of the randomized election timeout; if you set only election_timeout_max, to "
@@ -109,8 +109,8 @@ std::vector<option> of_timing(option_values& v) {
        "upper bound of the randomized election timeout, and the length of the leader lease; if you "
        "set only election_timeout_min, to 300ms or more, this becomes twice that"},
       {"heartbeat_interval", &c.timing.heartbeat_interval,
-       "time between the heartbeats of an idle leader, below election_timeout_min; if it is not "
-       "set and that is 50ms or less, this becomes a third of that"},
+       "time between the heartbeats of an idle leader, below election_timeout_min; if "
+       "election_timeout_min is 50ms or less, the default is a third of it"},
       {"clock_drift", &c.limits.clock_drift,
        "lease reads are linearizable while no clock of the cluster runs more than this many times "
        "as fast as another"},
@@ -150,8 +150,8 @@ std::vector<option> of_snapshots(node_config& config) {
        "the whole segment of up to 64MiB in which they begin"},
       {"keep_bytes", &c.keep_bytes, "approximate size limit of the entries that stay in the log"},
       {"snapshot_rate", &c.snapshot_rate,
-       "bytes per second at which a snapshot is written, and 16 times as many of linked files; 0: "
-       "no limit"},
+       "bytes per second at which a snapshot is written; files that it links are read 16 times as "
+       "fast; 0: no limit"},
       {"send_rate", &c.send_rate,
        "bytes per second at which a snapshot is sent to each follower; 0: no limit"},
       {"compression", &c.compression, "zstd level for snapshots that are sent, 1 to 19; 0: none"},
@@ -172,10 +172,10 @@ std::vector<option> of_hosts(member_options& m) {
        "the hosts place, balance and replace replicas themselves; join and spawn_entities imply it",
        hosts},
       {"zone", &m.management.zone,
-       "with manage_hosts: hosts of one zone may fail together, so replicas spread over zones",
+       "with manage-hosts: hosts of one zone may fail together, so replicas spread over zones",
        hosts},
       {"replace_after", &m.management.replace_after,
-       "with manage_hosts: replace a host or replica that is down for so long; at least 1s", hosts},
+       "with manage-hosts: replace a host or replica that is down for so long; at least 1s", hosts},
       {"entity_memory", &m.node.entity_memory,
        "refuse writes that add to the entities when those of this host take so much memory; 0: a "
        "third of what the machine, cgroup and rlimit allow",
@@ -192,10 +192,10 @@ std::vector<option> of_upgrades(option_values& v) {
       {"auto_upgrade", &v.member.node.auto_upgrade,
        "switch to a new machine or cluster version when all members support it; false: only on "
        "`ctl upgrade`, so that nodes can be rolled back until then"},
-      {"manual_upgrade", &v.manual_upgrade, "true is the same as auto_upgrade=false", programs},
+      {"manual_upgrade", &v.manual_upgrade, "true is the same as auto-upgrade=false", programs},
       {"check_against", &v.member.check_against,
-       "start nothing, and check that this program can run on the data of a cluster "
-       "(host:port,…) or of a backup",
+       "start nothing, and check that this program can run on the data of a cluster (host:port,…) "
+       "or of a backup",
        programs},
   };
 }
@@ -227,7 +227,7 @@ std::vector<option> of_diagnosis(option_values& v) {
        "start although the replay of entries up to this index gives other results than before",
        programs},
       {"longest_command", &c.longest_command,
-       "for how long a handler may run; it counts as hung after twice this time and 10s more",
+       "extra time for slow handlers: a handler counts as hung after 10s plus twice this time",
        programs},
       {"stop_snapshot_timeout", &c.stop_snapshot_timeout,
        "for how long a clean stop waits for a last snapshot; 0: it takes none", programs},

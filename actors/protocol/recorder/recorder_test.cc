@@ -1,5 +1,6 @@
 #include "actors/protocol/recorder/recorder.h"
 
+#include <array>
 #include <csignal>
 #include <filesystem>
 #include <iostream>
@@ -116,9 +117,10 @@ TEST_F(recorder_test, a_file_that_fails_under_its_mapping_ends_no_process) {
   EXPECT_EXIT(run_watched([] { std::_Exit(0); }), testing::ExitedWithCode(0), "");
 }
 
+// The frames are large, since ThreadSanitizer itself crashes on a stack with very many of them.
 size_t recurse(size_t depth) {
-  const volatile size_t kept = depth;
-  return kept == SIZE_MAX ? 0 : recurse(depth + 1) + kept;
+  const std::array<volatile size_t, 256> kept{depth};
+  return kept[0] == SIZE_MAX ? 0 : recurse(depth + 1) + kept[0];
 }
 
 TEST_F(recorder_test, a_stack_overflow_is_reported_before_the_signal_ends_the_process) {

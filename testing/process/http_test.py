@@ -54,8 +54,13 @@ class HttpTest(unittest.TestCase):
         for port in ports.values():
             nodes.await_until('it is not ready', lambda port=port: 'its limit is 1048576' in
                               pages.get(port, '/readyz')[1])
-        code, said, _ = ctl.run(node.raft_port, 'health')
-        self.assertEqual((code, said[:31]), (ctl.REFUSED, 'unavailable: writes are refused'))
+
+        def names_the_limit():
+            # On a busy machine, the leader may lack its quorum for a moment, and says that first.
+            code, said, _ = ctl.run(node.raft_port, 'health')
+            self.assertNotIn(code, (ctl.DONE, ctl.DEGRADED), said)
+            return code == ctl.REFUSED and said.startswith('unavailable: writes are refused')
+        nodes.await_until('health names the limit', names_the_limit)
         node.call('FLUSHALL')
         ctl.do(node, 'health')
 

@@ -17,7 +17,9 @@ using namespace ::boost;
 
 #define BOOST_ASIO_DISABLE_BOOST_DATE_TIME
 #define BOOST_ASIO_DISABLE_CO_AWAIT
-#define boost_asio_detail_posix_thread_function troupe_boost_thread_function  // of C
+// Asio declares these outside the namespace `boost`.
+#define boost_asio_detail_posix_thread_function troupe_boost_thread_function
+#define boost_asio_prefer_fn troupe_boost_prefer_fn
 #define boost troupe_boost
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>

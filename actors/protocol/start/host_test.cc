@@ -16,6 +16,17 @@ using namespace std::chrono_literals;
 
 constexpr size_t host_threads = 4;
 
+node_options default_options() {
+  return options_of(node_id(1), std::make_shared<in_process_network>());
+}
+
+raft start_leader(caf::actor_system& system, node_options o) {
+  o.genesis = members_of({1});
+  auto node = start_node(system, std::move(o)).value();
+  EXPECT_EQ(got(node.wait(until::leader_known(), patience)), waited::ok);
+  return node;
+}
+
 struct host_system {
   struct prepared : caf::actor_system_config {
     prepared() {
@@ -24,12 +35,7 @@ struct host_system {
     }
   };
 
-  raft start(node_options o = options_of(node_id(1), std::make_shared<in_process_network>())) {
-    o.genesis = members_of({1});
-    auto node = start_node(system, std::move(o)).value();
-    EXPECT_EQ(got(node.wait(until::leader_known(), patience)), waited::ok);
-    return node;
-  }
+  raft start(node_options o = default_options()) { return start_leader(system, std::move(o)); }
 
   prepared config;
   caf::actor_system system{config};
@@ -82,10 +88,7 @@ TEST(host_test, the_handle_of_a_leader_does_not_use_its_destroyed_system) {
   std::optional<raft> node;
   host_system::prepared config;
   use_and_erase_system(config, [&](caf::actor_system& system) {
-    auto o = options_of(node_id(1), std::make_shared<in_process_network>());
-    o.genesis = members_of({1});
-    node = start_node(system, std::move(o)).value();
-    ASSERT_EQ(got(node->wait(until::leader_known(), patience)), waited::ok);
+    node = start_leader(system, default_options());
     ASSERT_TRUE(got(node->read("", read_mode::lease)).ok());
   });
   constexpr auto ended = raft_errc::shutting_down;

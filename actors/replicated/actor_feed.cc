@@ -23,13 +23,12 @@ class feed_reader {
     if (at < from_) return {};
     const auto* note = notes_->find(at);
     auto messages = note != nullptr ? note->unlogged : std::vector<std::string>();
-    const auto handled = note != nullptr ? note->handled : std::nullopt;
     if (!entry) return messages;
     // A message of the program has a `handled` note only if the machine has declined it.
-    const bool was_declined = handled.has_value();
+    const bool was_declined = note != nullptr && note->handled.has_value();
+    const auto handled = was_declined ? *note->handled : feed_notes::id_range(0, UINT64_MAX);
     if (own)
-      add_calls_or_responses(*own, envelope, handled.value_or(feed_notes::id_range(0, UINT64_MAX)),
-                             messages);
+      add_calls_or_responses(*own, envelope, handled, messages);
     else if (!was_declined && at <= described_up_to_)
       add_converted(*command, messages);
     else if (!was_declined)

@@ -47,11 +47,14 @@ void managed_hosts::pursue() {
     for (const auto& [id, m] : group) check_voters(name, m);
 }
 
+// A founder that has missed its order may have learnt the group's name from another host since.
 void managed_hosts::start_founders() {
   for (const auto& g : cluster_.groups())
-    for (const auto id : g.first.voters())
-      if (!cluster_.lost_disk(id) && cluster_.host_at(id).record_of(g.name) == nullptr)
+    for (const auto id : g.first.voters()) {
+      const auto* record = cluster_.host_at(id).record_of(g.name);
+      if (!cluster_.lost_disk(id) && (record == nullptr || record->is_name_only()))
         cluster_.host_at(id).order(start_order(g, g.first));
+    }
 }
 
 void managed_hosts::send_orders() {

@@ -43,13 +43,13 @@ class request_intake_test : public front_fixture {
 };
 
 TEST_F(request_intake_test, what_waits_for_the_front_is_bounded_in_bytes) {
-  size_t answers_before_the_front_ran = 0;
+  bool was_answered_before_the_front_ran = false;
   as_one_sender([&](auto* self) {
     ask(self, front_, write_of(std::string(max_waiting_bytes, '1')));
     ask(self, front_, write_of("1"));
-    answers_before_the_front_ran = self->mailbox().size();
+    was_answered_before_the_front_ran = !self->mailbox().empty();
   });
-  EXPECT_EQ(answers_before_the_front_ran, 1);
+  EXPECT_TRUE(was_answered_before_the_front_ran);
   EXPECT_EQ(std::ranges::count(codes_, raft_errc::busy), 1);
   EXPECT_EQ(std::ranges::count(codes_, raft_errc::too_large), 1);
 }

@@ -14,6 +14,11 @@ class request_intake_test : public front_fixture {
     front_fixture::SetUp();
     front_ = front::start(system_, delayed_front([] { return 1ms; }));
   }
+  // A server that still delays a bundle holds a promise that refers to itself, and would leak.
+  void TearDown() override {
+    run_until([] { return false; }, timeout);
+    front_fixture::TearDown();
+  }
 
   void ask(caf::event_based_actor* self, const caf::actor& whom, const auto& m) {
     self->request(whom, caf::infinite, m)

@@ -44,10 +44,16 @@ bool is_in_mark(std::string_view content, uint64_t at) {
   return m && m->offset <= at;
 }
 
+// Leaves out a last segment that was never finished. Recovery takes the one before it for the
+// newest, whose unmarked end may look like a torn write (storage/FORMAT.md).
 std::vector<std::string> segments_in(storage::env& files, const std::string& log_dir) {
   std::vector<std::string> segments;
   for (const auto& name : files.list(log_dir).value_or(std::vector<std::string>()))
     if (storage::parse_segment_name(name)) segments.push_back(log_dir + "/" + name);
+  if (segments.size() > 1) {
+    const auto last = storage::read_file(files, segments.back());
+    if (last.ok() && !decode_header(*last).ok()) segments.pop_back();
+  }
   return segments;
 }
 

@@ -25,6 +25,8 @@ class front_fixture : public virtual_raft_test {
     ASSERT_TRUE(run_until([this] { return leader() != nullptr; }));
   }
   void TearDown() override {
+    // A server that still delays a bundle holds a promise that refers to itself, and would leak.
+    run_until([] { return false; }, timeout);
     nodes_[0].stop();
     run();
   }

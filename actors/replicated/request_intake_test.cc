@@ -14,11 +14,6 @@ class request_intake_test : public front_fixture {
     front_fixture::SetUp();
     front_ = front::start(system_, delayed_front([] { return 1ms; }));
   }
-  // A server that still delays a bundle holds a promise that refers to itself, and would leak.
-  void TearDown() override {
-    run_until([] { return false; }, timeout);
-    front_fixture::TearDown();
-  }
 
   void ask(caf::event_based_actor* self, const caf::actor& whom, const auto& m) {
     self->request(whom, caf::infinite, m)
@@ -48,13 +43,15 @@ class request_intake_test : public front_fixture {
 };
 
 TEST_F(request_intake_test, what_waits_for_the_front_is_bounded_in_bytes) {
-  bool was_answered_before_the_front_ran = false;
+  size_t answers_before_the_front_ran = 0;
   as_one_sender([&](auto* self) {
     ask(self, front_, write_of(std::string(max_waiting_bytes, '1')));
     ask(self, front_, write_of("1"));
-    was_answered_before_the_front_ran = !self->mailbox().empty();
+    // Fetches the answers. If size() did that, UBSan would report a cast in CAF 0.17's header.
+    self->peek_at_next_mailbox_element();
+    answers_before_the_front_ran = self->mailbox().size();
   });
-  EXPECT_TRUE(was_answered_before_the_front_ran);
+  EXPECT_EQ(answers_before_the_front_ran, 1);
   EXPECT_EQ(std::ranges::count(codes_, raft_errc::busy), 1);
   EXPECT_EQ(std::ranges::count(codes_, raft_errc::too_large), 1);
 }

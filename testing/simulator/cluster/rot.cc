@@ -10,6 +10,7 @@
 #include "storage/durable/segment_format.h"
 #include "storage/durable/segment_scan.h"
 #include "storage/durable/vote_file.h"
+#include "storage/env/file_content.h"
 #include "storage/env/files.h"
 #include "storage/snapshots/snapshot_store.h"
 
@@ -44,16 +45,18 @@ bool is_in_mark(std::string_view content, uint64_t at) {
   return m && m->offset <= at;
 }
 
+bool is_unfinished(storage::env& files, const std::string& segment) {
+  const auto content = storage::file_content::read_all(files, segment);
+  return content.ok() && !decode_header(*content).ok() && storage::holds_nothing(*content);
+}
+
 // Leaves out a last segment that was never finished. Recovery takes the one before it for the
 // newest, whose unmarked end may look like a torn write (storage/FORMAT.md).
 std::vector<std::string> segments_in(storage::env& files, const std::string& log_dir) {
   std::vector<std::string> segments;
   for (const auto& name : files.list(log_dir).value_or(std::vector<std::string>()))
     if (storage::parse_segment_name(name)) segments.push_back(log_dir + "/" + name);
-  if (segments.size() > 1) {
-    const auto last = storage::read_file(files, segments.back());
-    if (last.ok() && !decode_header(*last).ok()) segments.pop_back();
-  }
+  if (segments.size() > 1 && is_unfinished(files, segments.back())) segments.pop_back();
   return segments;
 }
 

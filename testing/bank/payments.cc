@@ -13,6 +13,7 @@
 #include "testing/bank/deployment.h"
 #include "testing/bank/payment_programs.h"
 #include "testing/bank/side_shards.h"
+#include "testing/redis/later.h"
 #include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
@@ -66,9 +67,10 @@ class payers final : public actor_guests {
   void start_worker() {
     const auto worker = keep(system().spawn([this](caf::event_based_actor* self) -> caf::behavior {
       return {[this, self](const std::string& id, const payments::approve& t) {
-        approve(id, t, self->make_response_promise());
-        return caf::delegated<int64_t>();
-      }};
+                approve(self, id, t);
+                return caf::delegated<int64_t>();
+              },
+              [](const call_later& m) { m.what(); }};
     }));
     const auto max_attempts = where().chance.below(4);
     payments::on_approval = [=, this](const payments::approve& t, bool has_result) {
@@ -86,15 +88,18 @@ class payers final : public actor_guests {
     worker->attach_functor([workers = workers_] { workers->clear(); });
   }
 
-  void approve(const std::string& id, const payments::approve& t, caf::response_promise promise) {
+  void approve(caf::event_based_actor* worker, const std::string& id, const payments::approve& t) {
+    auto promise = worker->make_response_promise();
     if (task_ids_.emplace(t.nonce, id).first->second != id) complain("a task has two ids");
     if (nonces_.emplace(id, t.nonce).first->second != t.nonce) complain("two tasks have one id");
     ++attempts_[t.nonce];
     auto& chance = where().chance;
     if (chance.chance(0.3)) return promise.deliver(make_error(raft_errc::unreachable));
     approved_.insert(t.nonce);
-    call_after(std::chrono::milliseconds(chance.chance(0.1) ? 300 : 1),
-               [promise, cents = t.cents]() mutable { promise.deliver(cents); });
+    // A promise uses the execution unit of its actor, so only the worker itself may deliver it.
+    worker->delayed_send(
+        worker, std::chrono::milliseconds(chance.chance(0.1) ? 300 : 1),
+        call_later{[promise, cents = t.cents]() mutable { promise.deliver(cents); }});
   }
 
   // -- the feed --

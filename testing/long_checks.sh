@@ -21,7 +21,8 @@ check_asan() {
   run_tests --config=asan -- //... && tools/bazel test --config=asan_subset --test_env=TROUPE_ALL_SEEDS=1
 }
 # Unoptimised code takes about seven times as long, so the timeouts are four times those of .bazelrc.
-check_debug() { run_tests --compilation_mode=dbg --test_timeout=720,3600,10800,28800 -- //...; }
+# Line tables are enough for a stack trace, and need far less disk than full debug information.
+check_debug() { run_tests --compilation_mode=dbg --copt=-g1 --test_timeout=720,3600,10800,28800 -- //...; }
 # The tests of the library's threads, and of the node's.
 check_tsan() {
   run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \

@@ -38,8 +38,9 @@ def compact(node, by):
 def await_same_state(test, cluster):
     """Waits until all nodes have applied the same entries, and compares their states."""
     def applied():
-        indices = {node.status()['applied_index'] for node in cluster}
-        return len(indices) == 1
+        # `applied_index` may be updated after the reply to the last write.
+        statuses = [node.status() for node in cluster]
+        return len({s[key] for s in statuses for key in ('applied_index', 'committed_index')}) == 1
     nodes.await_until('the same applied index everywhere', applied, seconds=60)
     states = {tuple(node.call('READ', 'stale', 'GET', key) for key in ('counter', 'big0', 'big7'))
               + (node.call('READ', 'stale', 'DBSIZE'),) for node in cluster}

@@ -32,6 +32,8 @@ TEST_F(raft_test, a_write_is_applied_once_and_a_read_sees_it) {
 TEST_F(raft_test, a_status_tells_who_leads_and_what_is_applied) {
   start_cluster(1, members_of({1}));
   const auto index = got(nodes_[0].write("add")).index;
+  // A write is answered before the rest of its batch is applied, and so before `applied` advances.
+  ASSERT_EQ(got(nodes_[0].wait(until::applied_at_least(index), patience)), waited::ok);
   const auto answer = got(nodes_[0].status());
   ASSERT_TRUE(answer.ok());
   const auto& s = answer.value;

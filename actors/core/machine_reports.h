@@ -21,16 +21,21 @@ struct result_mark {
 struct suspect {
   // The numbers are part of the wire format.
   enum class state : uint8_t {
-    returned = 0,     // its handler has ended after all
-    slow = 1,         // its handler still runs
-    interrupted = 2,  // its handler ran when the process ended, perhaps by chance
-    harmful = 3,      // its handler hangs, or has crashed
+    returned = 0,           // its handler has ended after all
+    slow = 1,               // its handler still runs
+    interrupted = 2,        // its handler ran when the process ended, perhaps by chance
+    harmful = 3,            // its handler hangs, or has crashed
+    interrupted_twice = 4,  // as `interrupted`, at two ends of that node's process in a row
   };
 
   node_id at;
-  uint64_t fingerprint = 0;  // a hash of its bytes
+  uint64_t fingerprint = 0;  // a hash of its bytes, or of the id of a call or response
   request_id request;        // of a read
   state is = state::returned;
+  bool has_succeeded = false;  // equal work has returned at that node
+  // Of a harmful one: the type of its message, if that is known, and whether it ends the process.
+  uint32_t type = 0;
+  bool has_crashed = false;
 };
 
 }  // namespace troupe::core

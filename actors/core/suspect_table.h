@@ -15,7 +15,12 @@ class suspect_table {
   static constexpr duration lifetime = std::chrono::minutes(1);
 
   struct verdict {
-    enum class action : uint8_t { run, wait, refuse };
+    enum class action : uint8_t {
+      run,
+      wait,    // it still runs at another node
+      doubt,   // it was running when two processes ended, perhaps by chance
+      refuse,  // it has hung or crashed a node
+    };
 
     action what = action::run;
     node_id harmed = {};
@@ -23,17 +28,21 @@ class suspect_table {
 
   bool empty() const { return reports_.empty(); }
   void hear(const suspect& s, instant now);
-  // A request waits while it runs at another node, and after a second so do all with its bytes. It
-  // is refused if it has harmed a node, or if it was running when two nodes ended.
+  // A request waits while it runs at another node, and after a second so do all with its bytes.
   verdict judge(uint64_t fingerprint, request_id request, instant now);
-  // Its handler has returned at this node.
-  void acquit(uint64_t fingerprint);
+  // Its handler has returned at some node, which refutes that it has ended a process. Returns
+  // whether that was suspected.
+  bool acquit(uint64_t fingerprint, instant now);
 
  private:
   struct report {
     suspect of;
     instant heard;
     bool is_repeated = false;
+
+    bool is_running(instant now) const;
+    // How many ends of a process count against the request.
+    int kills(instant now) const;
   };
 
   std::vector<report> reports_;  // oldest first

@@ -44,12 +44,34 @@ TEST_F(suspect_table_test, a_request_that_ran_when_two_nodes_ended_gets_no_third
   EXPECT_EQ(verdict(), action::run);
   hear(2, state::slow);
   now_ += std::chrono::seconds(5);
+  EXPECT_EQ(verdict(), action::doubt);
+}
+
+TEST_F(suspect_table_test, two_kills_of_one_node_are_no_proof_either) {
+  hear(1, state::interrupted_twice);
+  EXPECT_EQ(verdict(), action::doubt);
+}
+
+TEST_F(suspect_table_test, a_success_at_another_node_refutes_kills_but_no_crash) {
+  const suspect success{.at = node_id(3), .fingerprint = 7, .has_succeeded = true};
+  hear(1, state::interrupted_twice);
+  table_.hear(success, now_);
+  EXPECT_EQ(verdict(), action::run);
+  hear(1, state::harmful);
+  table_.hear(success, now_);
   EXPECT_EQ(verdict(), action::refuse);
+}
+
+TEST_F(suspect_table_test, a_node_that_ends_in_slow_work_that_has_succeeded_there_is_no_evidence) {
+  table_.hear({.at = node_id(1), .fingerprint = 7, .is = state::slow, .has_succeeded = true}, now_);
+  now_ += std::chrono::seconds(5);
+  hear(2, state::interrupted);
+  EXPECT_EQ(verdict(), action::run);
 }
 
 TEST_F(suspect_table_test, a_request_that_has_returned_since_was_there_by_chance) {
   hear(1, state::interrupted);
-  table_.acquit(7);
+  EXPECT_TRUE(table_.acquit(7, now_));
   hear(2, state::interrupted);
   EXPECT_EQ(verdict(), action::run);
 }

@@ -8,6 +8,7 @@
 
 #include "actors/node_config.h"
 #include "actors/protocol/context/admission_queue.h"
+#include "actors/protocol/context/handler_holds.h"
 #include "actors/protocol/context/host_load.h"
 #include "actors/protocol/context/pulse_table.h"
 #include "actors/protocol/context/replica_context.h"
@@ -23,6 +24,7 @@ struct host_context {
   host_load load;
   pulse_table pulses;
   admission_queue admission;
+  handler_holds holds;
   std::atomic<bool> stopping = false;  // the host accepts no further leaderships
   // The coordinator writes these two for host_vitals.
   std::atomic<bool> disk_hangs = false;

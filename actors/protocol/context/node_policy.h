@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "actors/protocol/context/admission_queue.h"
+#include "actors/protocol/context/handler_holds.h"
 #include "actors/protocol/context/node_share.h"
 #include "actors/protocol/context/pulse_table.h"
 #include "actors/protocol/context/sleep_coordinator.h"
@@ -50,6 +51,7 @@ struct node_policy {
   std::shared_ptr<runtime::thread_pool> disk_threads, program_threads, deadline_thread;
   journal_actor journal;  // makes the log durable; null: the log store syncs by itself
   node_share share;
+  std::shared_ptr<handler_holds> holds = std::make_shared<handler_holds>();
 
   // -- the parts of a host, which are null on a plain node --
   std::shared_ptr<admission_queue> admission;

@@ -264,15 +264,19 @@ void put(const status_request& m, proto::StatusRequest* out) {
   suspect.set_fingerprint(m.suspect->fingerprint);
   suspect.set_request(m.suspect->request.value);
   suspect.set_state(static_cast<uint32_t>(m.suspect->is));
+  suspect.set_has_succeeded(m.suspect->has_succeeded);
+  suspect.set_type(m.suspect->type);
+  suspect.set_has_crashed(m.suspect->has_crashed);
 }
 
 status_request get(const proto::StatusRequest& in) {
   using state = core::suspect::state;
   status_request m{node_id(in.of()), group_id(in.group()), {}, in.cluster()};
   if (const auto& s = in.suspect();
-      in.has_suspect() && s.state() <= static_cast<uint32_t>(state::harmful))
-    m.suspect = {node_id(s.at()), s.fingerprint(), request_id(s.request()),
-                 static_cast<state>(s.state())};
+      in.has_suspect() && s.state() <= static_cast<uint32_t>(state::interrupted_twice))
+    m.suspect = {
+        node_id(s.at()),   s.fingerprint(), request_id(s.request()), static_cast<state>(s.state()),
+        s.has_succeeded(), s.type(),        s.has_crashed()};
   return m;
 }
 

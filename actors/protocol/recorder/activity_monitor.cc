@@ -31,8 +31,11 @@ struct activity_monitor {
     while (!ended.wait_for(lock, activity_watch::interval, [&] { return own.empty(); })) {
       for (const auto* current : threads) busy.insert(*current);
       std::erase_if(busy, [&](const auto* a) { return !own.contains(a) || !own.at(a)->sample(); });
-      if (const auto crashed = own.extract(crashed_machine()))
-        crashed.mapped()->on_crash(hold_process());
+      if (const auto crashed = own.extract(crashed_machine())) {
+        const auto hold = hold_process();
+        const auto request = crashed.mapped()->on_crash(hold);
+        for (const auto& [activity, watch] : own) watch->on_crash_nearby(request, hold);
+      }
     }
     watches.erase(system);
   }
@@ -100,20 +103,32 @@ bool activity_watch::sample() {
   return reported_.has_value();
 }
 
-void activity_watch::on_crash(std::shared_ptr<void> hold) {
+core::suspect activity_watch::on_crash(std::shared_ptr<void> hold) {
   const trace::subject of(options_.group);
   TROUPE_EVENT(error) << "the state machine has crashed in " << activity_.text();
-  report(core::suspect::state::harmful, "", std::move(hold));
+  auto request = activity_.running_request();
+  request.at = options_.node;
+  request.is = core::suspect::state::harmful;
+  request.has_crashed = true;
+  if (request.fingerprint != 0) options_.tell({request, "", std::move(hold)});
+  return request;
+}
+
+void activity_watch::on_crash_nearby(const core::suspect& request,
+                                     std::shared_ptr<void> hold) const {
+  if (request.fingerprint != 0 && request.at == options_.node &&
+      activity_.has_handler(request.type))
+    options_.tell({request, "", std::move(hold)});
 }
 
 // Every member must apply an entry, so only a request is of use to the others.
-void activity_watch::report(core::suspect::state is, std::string hang, std::shared_ptr<void> hold) {
+void activity_watch::report(core::suspect::state is, std::string hang) {
   auto request = reported_.value_or(activity_.running_request());
   if (request.fingerprint == 0) return;
   request.at = options_.node;
   request.is = is;
   reported_ = request;
-  options_.tell({request, std::move(hang), std::move(hold)});
+  options_.tell({request, std::move(hang)});
 }
 
 }  // namespace troupe

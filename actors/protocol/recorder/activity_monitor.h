@@ -47,11 +47,15 @@ class activity_watch {
   activity_watch(const activity_watch&) = delete;
   activity_watch& operator=(const activity_watch&) = delete;
 
-  // From now on, the monitor's thread calls the next two functions.
+  // From now on, the monitor's thread calls the next three functions.
   void start(caf::actor_system& system);
   // Called in each interval while the machine works, and then until it returns false.
   bool sample();
-  void on_crash(std::shared_ptr<void> hold);
+  // Returns the request that has crashed.
+  core::suspect on_crash(std::shared_ptr<void> hold);
+  // Another machine has crashed, and takes this one with it. The members of this group must not
+  // run that handler either.
+  void on_crash_nearby(const core::suspect& request, std::shared_ptr<void> hold) const;
 
   // About how long the machine has applied entries since the last call. For any thread.
   duration take_apply_time() {
@@ -59,7 +63,7 @@ class activity_watch {
   }
 
  private:
-  void report(core::suspect::state is, std::string hang = "", std::shared_ptr<void> hold = nullptr);
+  void report(core::suspect::state is, std::string hang = "");
 
   const machine_activity& activity_;
   const options options_;

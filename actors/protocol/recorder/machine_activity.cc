@@ -15,10 +15,35 @@
 #include "proto/trace.h"
 
 namespace troupe {
+namespace {
+
+// Every fingerprint has this bit. It is cleared in that of the running request if equal work has
+// succeeded here.
+constexpr uint64_t unproven_bit = 1;
+
+core::suspect suspect_of(uint64_t running) {
+  if (running == 0) return {};
+  return {.fingerprint = running | unproven_bit, .has_succeeded = (running & unproven_bit) == 0};
+}
+
+}  // namespace
 
 machine_activity::machine_activity(recorder in, std::shared_ptr<const command_format> format,
                                    std::function<instant()> now)
     : recorder_(std::move(in)), format_(std::move(format)), now_(std::move(now)) {}
+
+void machine_activity::connect(std::shared_ptr<handler_holds> holds,
+                               std::function<void(core::suspect)> refute) {
+  holds_ = std::move(holds);
+  refute_ = std::move(refute);
+}
+
+bool machine_activity::time_slice::is_over() {
+  if (current() == nullptr) return false;
+  const auto now = current()->now_();
+  if (!end_) end_ = now + length;
+  return now >= *end_;
+}
 
 machine_activity::scope::scope(machine_activity& of, machine_work work, log_index at) : of_(of) {
   thread_local const monitored_thread monitored(of_thread);
@@ -37,9 +62,10 @@ machine_activity::scope::~scope() {
 // it reads a copy of the fingerprint, which is set later and cleared earlier.
 machine_activity::request::request(std::string_view bytes, uint32_t type, request_id id) {
   if (of_ == nullptr) return;
-  const auto fingerprint = mix_hash(type, XXH3_64bits(bytes.data(), bytes.size())) | 1;
+  auto fingerprint = mix_hash(type, XXH3_64bits(bytes.data(), bytes.size())) | unproven_bit;
   if (!of_->suspects_.empty()) verdict_ = of_->suspects_.judge(fingerprint, id, of_->now_());
   if (verdict_.what != action::run) return;
+  if (of_->success_slot(fingerprint) == fingerprint) fingerprint &= ~unproven_bit;
   of_->record_.fingerprint.store(fingerprint, relaxed);
   of_->count_step();
   of_->id_.store(id, relaxed);
@@ -48,17 +74,42 @@ machine_activity::request::request(std::string_view bytes, uint32_t type, reques
 
 machine_activity::request::~request() {
   if (of_ == nullptr || verdict_.what != action::run) return;
-  const auto fingerprint = of_->fingerprint_.load(relaxed);
+  const auto fingerprint = of_->fingerprint_.load(relaxed) | unproven_bit;
   of_->fingerprint_.store(0, relaxed);
   auto& record = of_->record_;
   if (record.has_failed.load(relaxed)) return;
   of_->end_handler();
   record.fingerprint.store(0, relaxed);
-  if (record.interrupted.load(relaxed) == fingerprint) record.interrupted = 0;
-  if (!of_->suspects_.empty()) of_->suspects_.acquit(fingerprint);
+  if (!std::exchange(of_->is_held_, false)) of_->on_success(fingerprint);
+}
+
+void machine_activity::on_success(uint64_t fingerprint) {
+  success_slot(fingerprint) = fingerprint;
+  if (record_.interrupted.load(relaxed) == fingerprint) record_.interrupted = 0;
+  if (!suspects_.empty() && suspects_.acquit(fingerprint, now_())) refute(fingerprint);
+}
+
+void machine_activity::refute(uint64_t fingerprint) const {
+  if (refute_) refute_({.fingerprint = fingerprint, .has_succeeded = true});
+}
+
+core::suspect machine_activity::running_request() const {
+  auto running = suspect_of(fingerprint_.load(relaxed));
+  running.request = id_.load(relaxed);
+  running.type = recorder_.access().activity.type.load(relaxed);
+  return running;
+}
+
+std::string machine_activity::look_up_hold(uint32_t type) {
+  const auto victim = holds_->victim_of(type, now_());
+  if (!victim) return "";
+  is_held_ = true;
+  return absl::StrCat("the handler of ", name_of(type), " has hung or crashed node ", victim.value,
+                      ", and is held back until that node runs again");
 }
 
 std::string machine_activity::request::refusal() const {
+  if (is_doubted()) return "this request was running when two processes ended, and is not run now";
   return absl::StrCat("this request has hung or crashed node ", verdict_.harmed.value,
                       ", and is not run again");
 }
@@ -85,7 +136,7 @@ machine_activity::interrupted_work machine_activity::take_interrupted(node_id se
   using state = core::suspect::state;
   interrupted_work found;
   const bool has_failed = record_.has_failed.exchange(false);
-  const auto fingerprint = record_.fingerprint.exchange(0);
+  auto request = suspect_of(record_.fingerprint.exchange(0));
   recall_harmful(has_failed);
   if (record_.work == machine_work::none || record_.work > machine_work::visit) return found;
   if (has_failed)
@@ -94,17 +145,26 @@ machine_activity::interrupted_work machine_activity::take_interrupted(node_id se
     TROUPE_EVENT(warn) << "the last run ended during " << text() << ", which need not be the cause";
   if (record_.work.exchange(machine_work::none) == machine_work::entries)
     found.entries = {record_.first, record_.last};
-  if (fingerprint == 0) return found;
-  const bool is_repeated = record_.interrupted.exchange(fingerprint) == fingerprint;
-  found.request = {
-      self, fingerprint, {}, has_failed || is_repeated ? state::harmful : state::interrupted};
+  if (request.fingerprint == 0 || (request.has_succeeded && !has_failed)) return found;
+  const bool is_repeated = record_.interrupted.exchange(request.fingerprint) == request.fingerprint;
+  request.at = self;
+  request.is = has_failed    ? state::harmful
+               : is_repeated ? state::interrupted_twice
+                             : state::interrupted;
+  request.type = record_.type;
+  request.has_crashed = has_failed;
+  found.request = request;
   return found;
 }
 
 void machine_activity::hear(const core::suspect& s) {
   using std::chrono::system_clock;
-  suspects_.hear(s, now_());
   auto& [until, newest] = recorder_.access().harmful;
+  suspects_.hear(s, now_());
+  if (s.has_succeeded && record_.interrupted == s.fingerprint) record_.interrupted = 0;
+  // A node reports a kill when it starts again, and by then this one may have done the work.
+  if (success_slot(s.fingerprint) == s.fingerprint && suspects_.acquit(s.fingerprint, now_()))
+    refute(s.fingerprint);
   const std::pair request(s.fingerprint, s.at);
   if (s.is == core::suspect::state::returned)
     std::ranges::replace(newest, request, decltype(request)());
@@ -127,6 +187,7 @@ void machine_activity::recall_harmful(bool has_failed) {
 
 void machine_activity::forget_suspects() {
   suspects_ = {};
+  if (holds_) holds_->clear();
   recorder_.access().harmful = {};
 }
 

@@ -6,6 +6,7 @@
 // outside a node.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <functional>
 #include <optional>
@@ -15,6 +16,7 @@
 
 #include "actors/command_format.h"
 #include "actors/core/suspect_table.h"
+#include "actors/protocol/context/handler_holds.h"
 #include "actors/protocol/recorder/recorder.h"
 
 namespace troupe {
@@ -26,6 +28,8 @@ class machine_activity {
   // `format` may be null.
   machine_activity(recorder in, std::shared_ptr<const command_format> format,
                    std::function<instant()> now);
+  // `refute` tells the other members that suspected work has succeeded here.
+  void connect(std::shared_ptr<handler_holds> holds, std::function<void(core::suspect)> refute);
 
   // While it lives, this thread works for the machine.
   class scope {
@@ -48,7 +52,9 @@ class machine_activity {
     request& operator=(const request&) = delete;
 
     bool must_wait() const { return verdict_.what == action::wait; }
-    bool is_refused() const { return verdict_.what == action::refuse; }
+    bool is_refused() const { return verdict_.what == action::refuse || is_doubted(); }
+    // The only evidence for the refusal is that processes have ended while it ran.
+    bool is_doubted() const { return verdict_.what == action::doubt; }
     std::string refusal() const;
 
    private:
@@ -56,6 +62,18 @@ class machine_activity {
 
     machine_activity* const of_ = current();
     core::suspect_table::verdict verdict_;
+  };
+
+  // The time that a machine may spend on a series of handlers, before it commits or answers what it
+  // has. Outside a node it never ends.
+  class time_slice {
+   public:
+    static constexpr duration length = std::chrono::milliseconds(50);
+    // Call it before each handler. The first call begins the slice, so one handler always runs.
+    bool is_over();
+
+   private:
+    std::optional<instant> end_;
   };
 
   static machine_activity* current() { return of_thread.load(relaxed); }
@@ -69,6 +87,11 @@ class machine_activity {
     if (a->types_) a->types_->insert(type);
   }
   static void on_key(std::string_view key);
+  // Why the running request must not reach the handler for this type; empty if it may.
+  static std::string hold_back(uint32_t type) {
+    auto* a = current();
+    return a != nullptr && a->holds_ && !a->holds_->empty() ? a->look_up_hold(type) : "";
+  }
   // For an exception that becomes an answer. Logs at most one in a second.
   static void log_exception(const std::string& what);
 
@@ -82,6 +105,7 @@ class machine_activity {
   interrupted_work take_interrupted(node_id self);
 
   void hear(const core::suspect& s);
+  // Also ends the holds of this process.
   void forget_suspects();
   // Starts or ends a collection of the types that the handlers take.
   void collect_types(bool on) { types_ = on ? std::optional(std::set<uint32_t>()) : std::nullopt; }
@@ -93,10 +117,9 @@ class machine_activity {
   // Changes whenever the machine goes on to other work.
   uint64_t step() const { return step_.load(relaxed); }
   bool applies() const;
+  bool has_handler(uint32_t type) const { return format_ && !format_->name_of_type(type).empty(); }
   // The fingerprint is 0 unless a request runs.
-  core::suspect running_request() const {
-    return {{}, fingerprint_.load(relaxed), id_.load(relaxed)};
-  }
+  core::suspect running_request() const;
 
  private:
   static constexpr auto relaxed = std::memory_order_relaxed;
@@ -115,6 +138,12 @@ class machine_activity {
   }
   std::string name_of(uint32_t type) const;
   void recall_harmful(bool has_failed);
+  std::string look_up_hold(uint32_t type);
+  uint64_t& success_slot(uint64_t fingerprint) {
+    return successes_[(fingerprint >> 1) % successes_.size()];
+  }
+  void on_success(uint64_t fingerprint);
+  void refute(uint64_t fingerprint) const;
 
   static inline constinit thread_local slot of_thread = nullptr;
 
@@ -125,6 +154,10 @@ class machine_activity {
   std::atomic<uint64_t> step_ = 0, fingerprint_ = 0;
   std::atomic<request_id> id_{};
   core::suspect_table suspects_;
+  std::array<uint64_t, 64> successes_{};  // some recent fingerprints
+  bool is_held_ = false;                  // the running request has not reached its handler
+  std::shared_ptr<handler_holds> holds_;
+  std::function<void(core::suspect)> refute_;
   std::optional<std::set<uint32_t>> types_;
   instant next_exception_ = instant::min();
 };

@@ -25,7 +25,9 @@ enum class machine_work : uint8_t {
 // The monitor reads it while the machine's thread writes it.
 struct activity_record {
   std::atomic<log_index> first, last;
-  std::atomic<uint64_t> fingerprint;  // of the running request; 0 for anything else
+  // Of the running request, without its lowest bit if equal work has succeeded; 0 for anything
+  // else.
+  std::atomic<uint64_t> fingerprint;
   std::atomic<uint64_t> interrupted;  // that of an earlier process, until it has returned once
   std::atomic<uint32_t> type;         // for command_format::name_of_type; 0: unknown
   std::atomic<machine_work> work;

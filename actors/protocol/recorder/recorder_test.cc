@@ -111,6 +111,48 @@ TEST_F(recorder_test, a_restart_forgets_no_harmful_request) {
   EXPECT_TRUE(refuses(restarted));
 }
 
+TEST_F(recorder_test, a_kill_is_no_evidence_against_work_that_has_succeeded_in_that_process) {
+  const machine_activity::scope working(activity_, machine_work::read, {});
+  const auto is_suspected_after_kill = [this] {
+    const machine_activity::request running("question");
+    return machine_activity(open(), nullptr, nullptr).take_interrupted({}).request.has_value();
+  };
+  EXPECT_TRUE(is_suspected_after_kill());
+  const machine_activity::scope again(activity_, machine_work::read, {});
+  EXPECT_FALSE(is_suspected_after_kill());
+}
+
+TEST_F(recorder_test, a_success_refutes_a_kill_that_is_reported_before_or_after_it) {
+  std::vector<core::suspect> refutations;
+  activity_.connect(nullptr, [&](core::suspect s) { refutations.push_back(s); });
+  const machine_activity::scope working(activity_, machine_work::read, {});
+  core::suspect kill{.at = node_id(2), .is = state::interrupted};
+  {
+    const machine_activity::request running("question");
+    kill.fingerprint = activity_.running_request().fingerprint;
+    activity_.hear(kill);
+    EXPECT_TRUE(refutations.empty());
+  }
+  activity_.hear(kill);
+  ASSERT_EQ(refutations.size(), 2);
+  EXPECT_TRUE(refutations[1].has_succeeded && refutations[1].fingerprint == kill.fingerprint);
+}
+
+TEST(handler_holds_test, one_crash_or_two_hangs_hold_a_handler_until_the_turn_of_this_node) {
+  handler_holds holds;
+  const instant start;
+  holds.add({7, node_id(2)}, /*is_crash=*/false, {}, start);
+  EXPECT_FALSE(holds.victim_of(7, start));
+  holds.add({7, node_id(3)}, /*is_crash=*/false, {}, start);
+  EXPECT_TRUE(holds.victim_of(7, start));
+  holds.add({8, node_id(2)}, /*is_crash=*/true, {node_id(1)}, start);
+  const auto first_resumes = start + handler_holds::lifetime;
+  EXPECT_FALSE(holds.victim_of(7, first_resumes));
+  EXPECT_EQ(holds.victim_of(8, first_resumes), node_id(2));
+  EXPECT_FALSE(holds.victim_of(8, first_resumes + handler_holds::resume_interval));
+  EXPECT_FALSE(holds.renew({8, node_id(2)}, start));
+}
+
 // The tests of signals run in a process of their own, since the handler is installed once.
 TEST_F(recorder_test, a_file_that_fails_under_its_mapping_ends_no_process) {
   std::filesystem::resize_file(dir_ + "/snapshots/recorder", 0);

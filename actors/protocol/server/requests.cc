@@ -100,8 +100,10 @@ void server::publish() {
 }
 
 caf::result<status> server::on_status_request(const status_request& m) {
-  if (m.suspect && m.cluster == voter_.cluster())
+  if (m.suspect && m.cluster == voter_.cluster()) {
+    suspects_.on_warning(*m.suspect);
     self_->send(options_.machine, handler_news{*m.suspect});
+  }
   if (m.of && m.of != node().id) {
     const auto peer = peers_.find(m.of);
     if (!peer) return make_error(raft_errc::invalid);

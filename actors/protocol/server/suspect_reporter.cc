@@ -7,6 +7,7 @@ namespace troupe {
 void suspect_reporter::on_news(const handler_news& m) {
   report_ = std::make_shared<report>(report{m, now() + core::suspect_table::lifetime, {node_.id}});
   send_report();
+  harms_.hear(m.request);
   if (!set_hang(m.hang)) return;
   show_(hang_.empty() ? machine_state() : machine_state{true, hang_, machine_state::cause::hung});
 }
@@ -21,6 +22,7 @@ bool suspect_reporter::set_hang(const std::string& why) {
 
 void suspect_reporter::on_tick(const tick& t) {
   if (next_attempt_.on_tick(self_, t)) send_report();
+  harms_.on_tick(t);
 }
 
 // After a start the links are not up yet, and the report must arrive before an election ends.

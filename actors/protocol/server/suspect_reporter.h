@@ -10,6 +10,7 @@
 
 #include "actors/protocol/board/problem_slot.h"
 #include "actors/protocol/messages/alarm.h"
+#include "actors/protocol/server/harm_tracker.h"
 #include "actors/protocol/server/server_part.h"
 
 namespace troupe {
@@ -17,9 +18,10 @@ namespace troupe {
 class suspect_reporter : server_part {
  public:
   suspect_reporter(const server_part& base, std::function<void(const machine_state&)> show)
-      : server_part(base), show_(std::move(show)) {}
+      : server_part(base), show_(std::move(show)), harms_(base) {}
 
   void on_news(const handler_news& m);
+  void on_warning(const core::suspect& of_member) { harms_.hear(of_member); }
   // The machine's own news prove that it does not hang.
   void on_machine_state() { set_hang(""); }
   bool hangs() const { return !hang_.empty(); }
@@ -36,6 +38,7 @@ class suspect_reporter : server_part {
   void send_report();
 
   const std::function<void(const machine_state&)> show_;
+  harm_tracker harms_;
   std::shared_ptr<report> report_;  // the newest, until all members have it
   alarm next_attempt_;
   std::string hang_;

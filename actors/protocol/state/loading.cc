@@ -13,8 +13,12 @@ machine_state state_machine::on_watch_machine() {
   watcher_ = self_->current_sender();
   tell(self_, watcher_, news_);
   if (interrupted_) tell(self_, watcher_, handler_news{*interrupted_});
-  if (!compat::has_threads(self_->home_system())) return shown_;
   const auto& node = *options_.node;
+  activity_.connect(node.policy->holds, [this](core::suspect refuted) {
+    refuted.at = options_.node->id;
+    tell(self_, watcher_, handler_news{refuted});
+  });
+  if (!compat::has_threads(self_->home_system())) return shown_;
   const auto tell_server = [to = caf::actor_cast<caf::actor>(watcher_)](handler_news m) {
     caf::anon_send(to, std::move(m));
   };

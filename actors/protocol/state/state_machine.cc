@@ -449,7 +449,11 @@ void state_machine::answer(const query& q) {
   auto span = t != nullptr && q.span ? t->begin("raft.query", q.span->context()) : nullptr;
   const machine_activity::scope working(activity_, machine_work::read, applied_);
   options_.hosted->set_clock(clock_.at(self_->clock().now()));
+  // A front sends again the reads that get no result. The first query is only its envelope.
+  const bool may_answer_some = options_.node->format && q.most != no_bound;
+  machine_activity::time_slice slice;
   for (const auto question : q.queries) {
+    if (may_answer_some && !results.empty() && slice.is_over()) break;
     const auto count = results.size();
     const auto bytes = results.bytes().size();
     if (const auto code = answer_one(question, q.id, results); code != raft_errc::none) {

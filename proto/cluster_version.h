@@ -27,8 +27,10 @@ enum class cluster_version : uint16_t {
   outcomes = 5,         // the log of a shard has what its handlers have done, and no requests
   agenda_rules = 5,     // sizes in an agenda do not depend on the program, and far timers saturate
   member_settings = 5,  // member::never_campaigns and member::data
+  // Release 0.7.0.
+  set_aside_calls = 6,  // a shard keeps a call that it cannot handle yet, and responds later
 
-  newest = 5,  // of this release
+  newest = 6,  // of this release
 };
 
 // Releases up to this version do not know the cluster version. They run on in a cluster that has

@@ -233,7 +233,9 @@ void actor_machine::note_retirement(const pending_types* known) {
   if (std::ranges::none_of(retired, is_known)) return;
   // `all` starts with the types of the timers, and the other types are merged into it.
   auto [all, outputs, calls, notices] = known != nullptr ? *known : agenda_.pending();
-  for (const auto id : calls) all.insert(state_->description().calls.at(id).response);
+  const auto& program = state_->description();
+  for (const auto id : calls)
+    if (!program.is_late_response(id)) all.insert(program.calls.at(id).response);
   for (auto* more : {&outputs, &calls, &notices}) all.merge(*more);
   if (std::ranges::any_of(all, [&](type_hash id) { return retired.contains(id); }))
     library_.retired_at = 0;
@@ -398,6 +400,10 @@ bool actor_machine::answer(message_entry entry) {
     result_ = answer_own(*own);
     return !result_.empty();
   }
+  if (auto why = machine_activity::hold_back(entry.id); !why.empty()) {
+    result_ = error_result(make_error(raft_errc::busy, std::move(why)));
+    return true;
+  }
   machine_activity::on_handler(entry.id);
   if (const auto& is_read = own_types().is_read;
       is_read.contains(entry.id) && !is_read.at(entry.id)) {
@@ -454,6 +460,8 @@ call_batches actor_machine::pending_calls(const call_poll& poll) {
   if (!agenda_.pauses_calls())
     found = agenda_.calls().oldest(poll, agenda_.lives(), agenda_.now().value);
   found.problem = state_->problem();
+  found.takes_late_responses = state_->description().is_shard && library_.agreed &&
+                               library_.agreed->cluster >= cluster_version::set_aside_calls;
   return found;
 }
 

@@ -10,7 +10,8 @@ import unittest
 from testing.process import ctl, nodes, pages, programs
 
 PROGRAM = 'testing/bank/mistakes'
-REFUSED = 'has hung or crashed node'
+REFUSED = 'this request has hung or crashed node'
+HELD = 'is held back'
 
 
 def log_of(member):
@@ -116,6 +117,8 @@ class ActorTest(Cluster):
         self.found(3).tell('get ann abort')
         _, other = self.await_one_crash(r'a read after entry \d+ \(look\)')
         self.assertIn(REFUSED, other.ask('get ann abort'))
+        self.assertIn(HELD, other.ask('get ann kill'))
+        self.assertEqual(other.ask('add ann'), '1')
         self.assertEqual(sum(map(runs, self.members)), 2)
 
     def test_the_next_start_names_the_entry_that_is_to_be_skipped(self):
@@ -139,7 +142,8 @@ class EntitiesTest(Cluster):
         self.assertEqual(self.found(3).ask('later ann abort'), '0')
         crashed, other = self.await_one_crash(r".* \(account/timer/act, key 'ann'\)")
         nodes.await_until('the parked timer', lambda: REFUSED in ctl.do(other, 'failures'), 60)
-        self.assertEqual((other.ask('add ann'), sum(map(runs, self.members))), ('1', 2))
+        self.assertIn(HELD, other.ask('add bob abort'))
+        self.assertEqual((other.ask('get ann'), sum(map(runs, self.members))), ('0', 2))
         timer, = json.loads(ctl.do(other, 'entity', 'account', 'ann'))['timers']['first']
         self.assertEqual((timer['due_ms'], timer['message']['bug']), (None, 'abort'))
         self.assertIn(REFUSED, timer['error'])
@@ -147,10 +151,10 @@ class EntitiesTest(Cluster):
         for member in self.members:
             member.kill()
             self.start(member, 'MENDED=1')
-        self.assertEqual(other.ask('get ann'), '1')
+        self.assertEqual(other.ask('get ann'), '0')
         self.assertEqual(self.await_log(r'\[entities-\d\] in the last run'), [crashed])
         nodes.await_until('the timer', lambda: ctl.do(other, 'retry-failures')
-                          and other.ask('get ann') == '2', 60)
+                          and other.ask('get ann') == '1', 60)
 
     def test_each_of_many_timers_that_fall_due_together_crashes_once(self):
         host = self.found(1)
@@ -161,13 +165,37 @@ class EntitiesTest(Cluster):
         self.assertEqual(host.ask('add ann'), '1')
         self.assertEqual(ctl.do(host, 'failures').count(REFUSED), 12)
 
-    def test_a_call_that_crashes_gets_an_error_as_its_response(self):
+    def test_a_call_that_crashes_is_set_aside_until_the_operator_drops_it(self):
         self.found(3).tell('pass ann abort')
         _, other = self.await_one_crash(r".* \(account/act, key 'other'\)")
+        listed = nodes.await_until('the call', lambda: re.search(
+            r"(entities-\d): call (\d+) of account 'other': .*" + REFUSED,
+            ctl.do(other, 'failures')), 60)
+        nodes.await_until('health', lambda: 'is set aside' in ctl.run(other.raft_port, 'health')[1])
+        self.assertEqual(other.ask('get ann'), '0')
+        ctl.do(other, '--group=' + listed[1], 'drop-failure', listed[2])
         nodes.await_until('the response', lambda: other.ask('get ann') == '100', 60)
         self.assertEqual(sum(map(runs, self.members)), 2)
 
-    def test_a_timer_that_was_running_at_two_kills_is_not_run_a_third_time(self):
+    def test_one_bug_with_many_keys_takes_one_host_at_a_time(self):
+        self.found(3).tell('add ann abort')
+        crashed, other = self.await_one_crash(r".* \(account/act, key 'ann'\)")
+        self.assertIn(REFUSED, other.ask('add ann abort'))
+        for key in 'bob', 'cid', 'dan', 'eve':
+            self.assertIn(HELD, other.ask(f'add {key} abort'))
+            self.assertEqual(other.ask(f'get {key}'), '0')
+        self.assertIn(HELD, ctl.run(other.raft_port, 'health')[1])
+        self.start(crashed)
+        nodes.await_until('the end of the hold', lambda: other.ask('add ann') == '1', 60)
+
+    def test_a_backlog_that_outlasts_the_timeout_of_a_hang_drains_beside_other_requests(self):
+        first = self.found(3)
+        first.ask('flood ann slow')
+        seen = set()
+        nodes.await_until('the calls', lambda: seen.add(first.ask('get other')) or '700' in seen, 120)
+        self.assertGreater(len(seen), 2)
+
+    def test_a_timer_that_was_running_at_two_kills_is_put_off(self):
         host = self.found(1)
         self.assertIn('a bug', host.ask('add ann throw'))
         self.await_log(r"\[entities-\d\] a handler has thrown in .* \(account/act, key 'ann'\)")
@@ -176,7 +204,7 @@ class EntitiesTest(Cluster):
             self.assertEqual((host.process.wait(60), host.end()), (-9, -9))
             self.start(host)
         self.assertEqual(host.ask('add ann'), '1')
-        self.assertIn(REFUSED, ctl.do(host, 'failures'))
+        self.assertIn('when two processes ended', ctl.do(host, 'failures'))
 
 
 if __name__ == '__main__':

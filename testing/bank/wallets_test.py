@@ -79,7 +79,7 @@ class WalletsTest(unittest.TestCase):
             self.replace(first, FIRST)
             self.replace(first, NEWER)
         self.pay_during(first, lambda: self.succeed('upgrade'))
-        self.assertEqual({g['cluster_version'] for g in self.of_groups('upgrade').values()}, {5})
+        self.assertEqual({g['cluster_version'] for g in self.of_groups('upgrade').values()}, {6})
         self.assertEqual(len(self.of_groups('versions')), 5)
         self.drop_the_failure()
         if FIRST != NEWER:

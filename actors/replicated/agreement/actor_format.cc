@@ -87,7 +87,7 @@ class actor_format final : public command_format {
     if (own->is<own_request::pause_calls>()) return "a pause of calls";
     if (own->is<own_request::retry_failures>()) return "retry-failures";
     if (own->is<own_request::drop_failure>()) return "drop-failure";
-    if (own->is<own_request::failures>()) return "failures";
+    if (own->is<own_request::failures, own_request::set_aside_calls>()) return "failures";
     if (own->is<own_request::entity>()) return "entity";
     if (own->is<own_request::tasks>()) return "tasks";
     if (own->is<own_request::retry_tasks>()) return "retry-tasks";

@@ -150,8 +150,10 @@ command_filter::replacement command_filter::replace_report(own_request::report r
 // Retired types are accepted for responses and for calls that this program makes itself: groups of
 // one program call each other, and may still have such calls under way.
 absl::Status command_filter::replace_carried(bool is_response, std::string& message) {
+  if (own_.is_shard && is_response && message.empty()) return absl::OkStatus();  // it comes later
   const auto entry = parse_entry(message);
   if (!entry) return absl::InvalidArgumentError("the bytes are no message");
+  is_response |= own_.is_late_response(entry->id);
   auto made = replace_described(*entry, is_response || own_.calls.contains(entry->id));
   if (!made.ok() && is_response && plan_->as_sent().is_as_own(entry->id) &&
       own_.lose_result.contains(entry->id)) {

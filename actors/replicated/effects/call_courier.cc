@@ -15,6 +15,8 @@ std::optional<std::string> response_to(const actor_description& program, uint64_
                                        std::string_view call, std::string_view result,
                                        const translator& to_own) {
   const auto request = parse_entry(call).value_or(message_entry{});
+  if (program.is_late_response(request.id) || (program.is_shard && result == no_response_result))
+    return "";
   const auto known = program.calls.find(request.id);
   if (known == program.calls.end()) return std::nullopt;
   const auto make = known->second.make_response;
@@ -84,7 +86,7 @@ bool call_courier::deliver(std::string_view result) {
     if (found->unnamed)
       store_identity(target, *found->unnamed);
     else
-      send_calls(target, std::move(batch));
+      send_calls(target, std::move(batch), found->takes_late_responses);
   }
   return true;
 }
@@ -98,15 +100,18 @@ void call_courier::on_failed(const std::string& target) {
     found->second.on_failure(found->second.position());
 }
 
-void call_courier::send_calls(const std::string& target, call_batches::batch batch) {
+void call_courier::send_calls(const std::string& target, call_batches::batch batch,
+                              bool may_respond_late) {
   if (!servers_.contains(target)) {
     const auto find = [this, target] { return node_.extension<call_targets>().servers_of(target); };
     auto found = find();
     if (found.empty()) return fail(target, "this node has no such target (add_call_target)");
     servers_.try_emplace(target, std::move(found), find);
   }
-  const types_envelope content{
-      .source = batch.caller, .types = types_of(batch.calls), .messages = batch.calls};
+  const types_envelope content{.source = batch.caller,
+                               .types = types_of(batch.calls),
+                               .messages = batch.calls,
+                               .target = may_respond_late ? takes_late_responses : ""};
   write_checked(servers_.at(target).current(), target,
                 only({own_request::calls{batch.since}, codec::encode(content)}),
                 [this, target, calls = std::move(batch.calls)](std::string_view result) {

@@ -18,7 +18,8 @@
 
 namespace troupe {
 
-// The responses that a target's `results` make for the first of the `calls`.
+// The responses that a target's `results` make for the first of the `calls`. An entry is empty if
+// no handler is to run for it (no_response_result).
 numbered_entries responses_to(const actor_description& program, const numbered_entries& calls,
                               const types_envelope& results);
 
@@ -52,7 +53,7 @@ class call_courier final : public courier {
   std::string describe(const std::string& target) const override;
   void on_failed(const std::string& target) override;
 
-  void send_calls(const std::string& target, call_batches::batch batch);
+  void send_calls(const std::string& target, call_batches::batch batch, bool may_respond_late);
   void send_responses(const std::string& target, const numbered_entries& calls,
                       const types_envelope& results);
   std::string types_of(const numbered_entries& messages) const;

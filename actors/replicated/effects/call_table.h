@@ -35,9 +35,10 @@ struct call_batches {
   std::map<std::string, batch> of_target = {};
   std::set<std::string> idle = {};  // those of call_poll::failing for which no call waits
   std::string problem = {};         // erased_state::problem, for the node's health
+  bool takes_late_responses = false;
 
   friend auto inspect(auto& f, call_batches& b) {
-    return f(b.unnamed, b.of_target, b.idle, b.problem);
+    return f(b.unnamed, b.of_target, b.idle, b.problem, b.takes_late_responses);
   }
 };
 

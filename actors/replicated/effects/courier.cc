@@ -92,6 +92,7 @@ void courier::write_checked(const peer_actor& server, const std::string& to, fra
   write(server, to, std::move(command),
         [this, to, then = std::move(then)](std::string_view result) {
           if (result.starts_with(value_follows)) return then(result);
+          if (result == postponed_result()) return finish(to);  // other work has had its turn
           fail(to, result.empty() ? "a leader runs an older release of Troupe"
                                   : to_text(error_in(result)));
         });

@@ -40,7 +40,8 @@ class courier : public compat::event_actor {
 
   // Proposes a command as one attempt of the delivery to `to`, which fails unless it is applied.
   void write(const peer_actor& server, const std::string& to, frames command, on_result then);
-  // The same for a command that returns a value. The delivery also fails at an error result.
+  // The same for a command that returns a value. The delivery also fails at an error result, and
+  // begins anew if the command is postponed.
   void write_checked(const peer_actor& server, const std::string& to, frames command,
                      on_result then);
   // Gives the actor's present life its identity, as the whole delivery to `to`.

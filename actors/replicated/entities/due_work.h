@@ -1,10 +1,11 @@
-// What the leader of a shard does without a request: it fires timers, and migrates stored entities.
-// Each evaluation does a small part of it.
+// What the leader of a shard does without a request: it fires timers, runs the calls that it has
+// set aside, and migrates stored entities. Each evaluation does a small part of it.
 #pragma once
 
 #include <set>
 #include <utility>
 
+#include "actors/replicated/entities/incoming_calls.h"
 #include "actors/replicated/entities/outcome_maker.h"
 
 namespace troupe::entity_detail {
@@ -16,7 +17,7 @@ class due_work {
  public:
   // As machine::due.
   log_time due(const shard_store& store) const;
-  void run(outcome_maker& maker);
+  void run(outcome_maker& maker, incoming_calls& calls);
   // The pass goes on only if the store then reaches this outcome_entry::number. Otherwise some of
   // the timers that it has passed have not fired after all.
   void on_evaluated(uint64_t last_number) { valid_at_ = last_number; }
@@ -25,6 +26,7 @@ class due_work {
   bool has_pass(const shard_store& store) const {
     return !waiting_.empty() && store.content().last_number == valid_at_;
   }
+  void migrate_some(outcome_maker& maker, type_hash type, const entity_table& table);
   void fire_timers(outcome_maker& maker);
   void fire(outcome_maker& maker, uint64_t id, const addressed_message& m);
 
@@ -32,6 +34,7 @@ class due_work {
   std::pair<uint64_t, uint64_t> reached_;  // as in timer_table::by_time
   log_time next_pass_;
   uint64_t valid_at_ = 0;
+  log_time next_migration_;
 };
 
 }  // namespace troupe::entity_detail

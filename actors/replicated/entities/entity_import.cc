@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/handler.h"
 #include "actors/replicated/json/json_parser.h"
 #include "actors/runtime/compat/errors.h"
@@ -152,15 +153,16 @@ class parsed_line {
 }  // namespace
 
 import_result check_import(const shard_store& store, const std::vector<std::string>& lines) {
-  for (size_t i = 0; i < lines.size(); ++i)
-    if (const auto parsed = parsed_line(store).parse(lines[i]); !parsed.ok())
-      return {.taken = i, .error = std::string(parsed.message())};
-  return {lines.size()};
+  size_t taken = 0;
+  for (machine_activity::time_slice slice; taken < lines.size() && !slice.is_over(); ++taken)
+    if (const auto parsed = parsed_line(store).parse(lines[taken]); !parsed.ok())
+      return {.taken = taken, .error = std::string(parsed.message())};
+  return {taken};
 }
 
 import_result entity_import::add(const std::vector<std::string>& lines) {
   import_result counts;
-  for (; counts.taken < lines.size() && !maker_.is_entry_full(); ++counts.taken) {
+  for (; counts.taken < lines.size() && maker_.take_turn(turns::source::import); ++counts.taken) {
     counts.error = std::string(add_line(lines[counts.taken], counts).message());
     if (!counts.error.empty()) break;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/entities/shard_draft.h"
 #include "actors/replicated/json/json.h"
 #include "storage/try.h"
@@ -11,6 +12,11 @@ namespace troupe::entity_detail {
 namespace {
 
 using codec::json_of_text;
+
+std::string due_member(uint64_t due) {
+  return absl::StrCat(R"("due_ms":)",
+                      due == entity_write::parked_due ? "null" : std::to_string(due));
+}
 
 // One key may have millions of effects, so only the first ones get their JSON.
 class effect_list {
@@ -25,11 +31,8 @@ class effect_list {
          t != c.index.pending.end() && t->first.first == owner; ++t) {
       if (!list.count_one()) continue;
       const auto id = t->first.second, due = store_.asked().timers().all().at(t->second).first;
-      const auto error = c.errors.find(c.index.failure_id(owner, id));
-      list.add(id,
-               absl::StrCat(R"("due_ms":)",
-                            due == entity_write::parked_due ? "null" : std::to_string(due)),
-               store_.pending(t->second), error != c.errors.end() ? error->second : "");
+      const auto m = store_.pending(t->second);
+      list.add(id, due_member(due), m, store_.error_of(m));
     }
     return list;
   }
@@ -55,8 +58,36 @@ class effect_list {
     for (const auto& [target, waiting] : store_.asked().calls().all())
       for (const auto& [id, entry] : waiting)
         if (const auto m = store_.program().address(entry);
-            m && m->from == owner && list.count_one())
+            m && m->is_request() && m->from == owner && list.count_one())
           list.add(id, R"("to":)" + json_of_text(m->to.key), *m, "");
+    return list;
+  }
+
+  // The agenda has no index of responses, so this passes over all timers.
+  effect_list failed_responses_of(const entity_id& owner) const {
+    auto list = *this;
+    if (store_.content().index.failing.empty()) return list;
+    for (const auto& [agenda_id, timer] : store_.asked().timers().all())
+      if (const auto m = store_.pending(agenda_id);
+          m.is(entity_message::kind::response) && m.to == owner && list.count_one())
+        list.add(m.id, due_member(timer.first), m, store_.error_of(m));
+    return list;
+  }
+
+  effect_list set_aside_for(const entity_id& owner) const {
+    auto list = *this;
+    const auto& calls = store_.content().set_aside;
+    for (auto queue = calls.queues().lower_bound({owner, {}});
+         queue != calls.queues().end() && queue->first.first == owner; ++queue) {
+      for (const auto agenda_id : queue->second) {
+        if (!list.count_one()) continue;
+        const auto& next = calls.all().at(agenda_id).next;
+        list.add(agenda_id,
+                 absl::StrCat(R"("from":)", json_of_text(queue->first.second.key), ",",
+                              due_member(next.due)),
+                 store_.pending(agenda_id), next.error);
+      }
+    }
     return list;
   }
 
@@ -73,7 +104,9 @@ class effect_list {
   bool count_one() { return ++count_ <= max_listed_ && text_.size() < max_bytes_; }
   void add(uint64_t id, const std::string& members, const addressed_message& m,
            const std::string& error) {
-    const auto value = codec::to_json(m.type->wrapped, m.wrapped());
+    const auto value = m.is(entity_message::kind::response)
+                           ? "null"
+                           : codec::to_json(m.type->wrapped, m.wrapped());
     status_.Update(value.status());
     absl::StrAppend(&text_, text_.empty() ? "" : ",", R"({"id":)", id, ",", members, R"(,"name":)",
                     json_of_text(store_.program().name_of(m.entry.id)), R"(,"message":)",
@@ -134,14 +167,18 @@ absl::StatusOr<std::string> report_entity(const shard_store& store, const std::s
   return absl::StrCat(begin_object(store, entity), R"(,"shard":)", json_of_text(store.group()),
                       R"(,"state":)", state, R"(,"timers":)", first.timers_of(entity).with_count(),
                       R"(,"calls":)", first.calls_of(entity).with_count(), R"(,"tasks":)",
-                      first.tasks_of(entity).with_count(), "}");
+                      first.tasks_of(entity).with_count(), R"(,"responses":)",
+                      first.failed_responses_of(entity).with_count(), R"(,"set_aside":)",
+                      first.set_aside_for(entity).with_count(), "}");
 }
 
 absl::StatusOr<exported_page> export_entities(const shard_store& store, const export_query& query) {
   constexpr size_t full_page = 64 << 10;
   TROUPE_TRY_LET(const auto type, store.program().type_named(query.type));
   exported_page page;
-  for (entity_id at{type, query.after}; page.lines.size() < full_page; page.last_key = at.key) {
+  machine_activity::time_slice slice;
+  for (entity_id at{type, query.after}; page.lines.size() < full_page && !slice.is_over();
+       page.last_key = at.key) {
     at.key = next_key(store, at, !query.has_only_keys);
     if (at.key.empty()) break;
     const auto line =
@@ -152,6 +189,22 @@ absl::StatusOr<exported_page> export_entities(const shard_store& store, const ex
     absl::StrAppend(&page.lines, *line, "\n");
   }
   return page;
+}
+
+entity_failures list_set_aside(const shard_store& store) {
+  const auto& calls = store.content().set_aside;
+  entity_failures found{calls.failing().size()};
+  for (const auto agenda_id : calls.failing()) {
+    if (found.oldest.size() == entity_failures::max_listed) break;
+    const auto& [between, id, next] = calls.all().at(agenda_id);
+    const auto& [to, from] = between;
+    const auto behind = calls.queues().at(between).size() - 1;
+    found.oldest.push_back(
+        {agenda_id, store.program().at(to.type).name, to.key,
+         absl::StrCat(next.error, " (sent by '", from.key, "'",
+                      behind > 0 ? absl::StrCat("; ", behind, " more wait behind it") : "", ")")});
+  }
+  return found;
 }
 
 shard_summary summarize(const shard_store& store) {

@@ -14,6 +14,7 @@ namespace troupe::entity_detail {
 absl::StatusOr<std::string> report_entity(const shard_store& store, const std::string& type,
                                           const std::string& key);
 absl::StatusOr<exported_page> export_entities(const shard_store& store, const export_query& query);
+entity_failures list_set_aside(const shard_store& store);
 shard_summary summarize(const shard_store& store);
 
 }  // namespace troupe::entity_detail

@@ -46,6 +46,7 @@ bool run_guarded(const shard_draft& shard, const addressed_message& m,
   } catch (const std::bad_alloc&) {
     if (!shard.store().logs_outcomes() && !m.is(entity_message::kind::read)) throw;
     h.fail(cause::handler, error_of_exception());
+    h.lacks_memory = true;
   } catch (...) {
     h.fail(cause::handler, error_of_exception());
   }
@@ -107,19 +108,34 @@ std::optional<handled_message> run_handler(const shard_draft& shard, const addre
   return h;
 }
 
+// Two kills may be chance, so such work gets another attempt. Two more in the same work are not.
+next_attempt attempt_after(const handled_message& failed, std::string_view earlier_error,
+                           log_time now) {
+  static_assert(std::chrono::milliseconds(entity_write::retry_after_doubt_ms) >=
+                core::suspect_table::lifetime);
+  next_attempt next{now.value + entity_write::retry_ms,
+                    to_text(failed.error).substr(0, max_error_bytes)};
+  if (failed.has_failed_by(cause::doubted) && next.error != earlier_error)
+    next.due = now.value + entity_write::retry_after_doubt_ms;
+  else if (failed.is_suspect())
+    next.due = entity_write::parked_due;
+  return next;
+}
+
 void retry_later(const shard_draft& shard, const addressed_message& m, handled_message& h,
                  bool is_failure) {
   if (!h.outcome.event) return;
   auto& event = *h.outcome.event;
   auto& retry = event.retry.emplace();
-  const bool is_parked = h.has_failed_by(cause::harmful);
-  retry.due = is_parked ? entity_write::parked_due : shard.now().value + entity_write::retry_ms;
+  auto next = attempt_after(h, shard.store().error_of(m), shard.now());
+  retry.due = next.due;
+  const bool is_parked = next.due == entity_write::parked_due;
   if (event.fired == 0) {
     begin_entry(m.entry.id, m.entry.since, retry.entry);
     retry.entry += m.entry.body;
   }
   if (!is_failure) return;
-  event.error = to_text(h.error).substr(0, max_error_bytes);
+  event.error = std::move(next.error);
   log_failure(m.to.key,
               absl::StrCat("has failed at a ", event.is_timer ? "timer" : "response", " of ",
                            shard.program().at(m.to.type).name,

@@ -27,20 +27,25 @@ struct handled_message {
     rollout,        // the write needs a type or version that not all members have yet
     elsewhere,      // its handler still runs at an earlier leader
     harmful,        // its handler has hung or crashed a node
+    doubted,        // its handler was running when two processes ended
+    held,           // its handler has harmed a node with another message (handler_holds.h)
   };
 
   // Replaces all that the handler has done by the error. Does nothing if `why` is empty.
   void fail(cause by, caf::error why);
   bool has_failed_by(cause by) const { return error && failed_by == by; }
-  bool is_refused() const { return has_failed_by(cause::limit) || has_failed_by(cause::harmful); }
+  bool is_suspect() const { return has_failed_by(cause::harmful) || has_failed_by(cause::doubted); }
+  bool is_refused() const { return has_failed_by(cause::limit) || is_suspect(); }
   bool waits_for_members() const {
-    return has_failed_by(cause::rollout) || has_failed_by(cause::elsewhere);
+    return has_failed_by(cause::rollout) || has_failed_by(cause::elsewhere) ||
+           has_failed_by(cause::held);
   }
 
   entity_outcome outcome;  // with a whole state, in this program's types
   std::string result = {};
   caf::error error = {};
   cause failed_by = cause::handler;
+  bool lacks_memory = false;  // the handler's error is std::bad_alloc
 };
 
 // No error if the state is within the limits.
@@ -48,6 +53,9 @@ caf::error check_state(const entity_type& type, std::string_view state);
 
 // Returns nullopt if this program cannot decode the message.
 std::optional<handled_message> run_handler(const shard_draft& shard, const addressed_message& m);
+// When work that has failed is tried again. `earlier_error` is that of the attempt before, if any.
+next_attempt attempt_after(const handled_message& failed, std::string_view earlier_error,
+                           log_time now);
 // Makes a failed timer or response a timer of the agenda. Unless `is_failure`, no operator learns
 // of it.
 void retry_later(const shard_draft& shard, const addressed_message& m, handled_message& h,
@@ -62,6 +70,11 @@ class entity_write {
   // In one write, and for all targets, of which each has an equal share.
   static constexpr size_t max_waiting_calls = 1 << 17;
   static constexpr size_t bytes_per_call = 256;
+
+  // Only a leader uses these two. The first is for work that waits for other members, and the
+  // second for work that is doubted: by then the nodes have forgotten its kills.
+  static constexpr uint64_t wait_for_members_ms = 1000;
+  static constexpr uint64_t retry_after_doubt_ms = 60'000;
 
   // All arguments must outlive it.
   entity_write(const shard_draft& shard, const addressed_message& m,

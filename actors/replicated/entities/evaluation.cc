@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/strip.h"
 #include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/types/struct_options.h"
 
@@ -13,20 +12,17 @@ std::string failure_result(raft_errc code, std::string why) {
   return error_result(make_error(code, std::move(why)));
 }
 
-// The calling entity can tell by this text that the error is not the handler's.
-std::string result_for_caller(const handled_message& h) {
-  if (!h.is_refused())
-    return h.result.size() <= call_table::max_entry_bytes ? h.result : caller_table::lost_result();
-  return failure_result(code_of(h.error, raft_errc::invalid),
-                        absl::StrCat(absl::StripPrefix(call_refused_by_target, "raft: "),
-                                     absl::StripPrefix(to_text(h.error), "raft: ")));
-}
-
 // A caller takes a handler's error as final, so a delayed attempt must not succeed. But these two
 // codes ask for another attempt.
 bool is_final(const handled_message& h) {
   return !h.error || (h.has_failed_by(handled_message::cause::handler) &&
                       !(h.error == raft_errc::busy) && !(h.error == raft_errc::not_ready));
+}
+
+// The response to a call that was set aside travels as a call.
+bool may_be_call(const addressed_message& m) {
+  using kind = entity_message::kind;
+  return m.is(kind::write) || m.is(kind::read) || m.is(kind::response);
 }
 
 }  // namespace
@@ -58,7 +54,8 @@ handled_message evaluation::handle_request(const addressed_message& m) {
   handled_message h;
   if (draft().store().content().is_frozen)
     h.fail(why::limit, make_error(raft_errc::not_ready, "an operator has frozen the entities"));
-  else if (request_bytes_ >= max_request_bytes || postponed_.contains(m.to))
+  else if (request_bytes_ >= max_request_bytes || postponed_.contains(m.to) ||
+           !maker_.take_turn(turns::source::requests, m.to.key))
     h.fail(why::full_queue, make_error(raft_errc::busy));
   else
     h = maker_.handle(m);
@@ -85,7 +82,7 @@ std::string evaluation::idempotent(std::string_view payload, uint64_t window_ms,
   return std::move(h.result);
 }
 
-// Handles the calls in order, and stops at one that has to wait. The calling shard sends again each
+// Takes the calls in order, and stops at one that has to wait. The calling shard sends again each
 // call that gets no result.
 std::string evaluation::calls(const types_envelope& batch, const translator& to_own,
                               types_envelope answer) {
@@ -99,19 +96,24 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
   used_types result_types;
   auto obstacle = failure_result(raft_errc::invalid, "the leader cannot read a call");
   size_t result_bytes = 0;
+  const auto caller = std::to_string(batch.source);
+  const bool may_respond_late =
+      batch.target == takes_late_responses && draft().store().sets_calls_aside();
   for (const auto& [id, bytes] : batch.messages) {
     if (maker_.is_entry_full() || result_bytes >= full_answer) break;
     auto result = table.earlier_result(batch.source, id);
     if (call_results_.contains({batch.source, id})) result = call_results_.at({batch.source, id});
     if (!result) {
       const auto m = address(parse_entry(bytes), to_own);
-      if (!m || !m->is_request()) break;
-      const auto h = maker_.handle(*m);
-      if (h.waits_for_members()) {
-        obstacle = h.result;
+      if (!m || !may_be_call(*m)) break;
+      auto answered = maker_.take_turn(turns::source::calls, caller)
+                          ? incoming_.take(id, *m, may_respond_late)
+                          : incoming_calls::answer{postponed_result(), false};
+      if (!answered.is_taken) {
+        obstacle = std::move(answered.result);
         break;
       }
-      result = call_results_[{batch.source, id}] = result_for_caller(h);
+      result = call_results_[{batch.source, id}] = std::move(answered.result);
       handled.results.emplace_back(id, m->entry.id, *result);
       result_types[m->entry.id].schema =
           draft().program().description().types.messages.at(m->entry.id).result;
@@ -139,28 +141,38 @@ bool evaluation::respond(std::string_view entry, const translator& to_own) {
   return m && m->is(entity_message::kind::response) && !maker_.respond(*m);
 }
 
-// Only the oldest call takes a response, so a repeated one does nothing.
+// Only the oldest call takes a response, so a repeated one does nothing. An empty entry ends the
+// call without a handler.
 std::string evaluation::responses(const types_envelope& batch, const translator& to_own) {
+  const auto finished_before = finished_[batch.target];
   for (const auto& [id, entry] : batch.messages) {
     const auto* call = oldest_call(batch.target);
     if (call == nullptr || call->first != id) continue;
-    if (respond(entry, to_own))
+    const bool has_turn = entry.empty() || maker_.take_turn(turns::source::responses, batch.target);
+    if (entry.empty() || (has_turn && respond(entry, to_own))) {
       finished_[batch.target] = id;
-    else if (!maker_.has_steps())
-      return failure_result(raft_errc::invalid, "a member cannot read a response");
+      continue;
+    }
+    if (finished_[batch.target] != finished_before) break;
+    return has_turn ? failure_result(raft_errc::invalid, "a member cannot read a response")
+                    : postponed_result();
   }
   maker_.add_step(finished_calls{batch.target, finished_[batch.target]});
   return {value_follows};
 }
 
-// If the responses do not fit into one entry, some calls remain. These keep the id by which the
-// target knows their caller, since it may have handled them.
+// If the responses do not fit into one entry or time slice, some calls remain. These keep the id by
+// which the target knows their caller, since it may have handled them.
 std::string evaluation::fail_calls(const std::string& target) {
   uint64_t count = 0;
-  for (; const auto* call = oldest_call(target); ++count) {
+  const auto& program = draft().program().description();
+  for (machine_activity::time_slice slice; const auto* call = oldest_call(target); ++count) {
+    if (slice.is_over()) break;
     const auto sent = parse_entry(call->second).value_or(message_entry{});
-    const auto make = draft().program().description().calls.at(sent.id).make_failure;
-    if (!respond(make(call->first, sent.body, call_failed_by_operator).value_or(""), {})) break;
+    if (!program.is_late_response(sent.id)) {
+      const auto make = program.calls.at(sent.id).make_failure;
+      if (!respond(make(call->first, sent.body, call_failed_by_operator).value_or(""), {})) break;
+    }
     finished_[target] = call->first;
   }
   if (count != 0)
@@ -168,11 +180,12 @@ std::string evaluation::fail_calls(const std::string& target) {
   return result_with(count);
 }
 
-// An event that keeps failing is due within retry_ms or parked, so other timers are not looked at.
+// An event that keeps failing is due soon or parked, so other timers are not looked at.
 std::string evaluation::end_failures(std::optional<uint64_t> dropped) {
   const auto& timers = draft().store().asked().timers();
-  const auto horizon = draft().now().value + entity_write::retry_ms;
-  uint64_t count = 0;
+  const auto horizon = draft().now().value + entity_write::retry_after_doubt_ms;
+  uint64_t count = dropped ? incoming_.drop(*dropped) : incoming_.retry_all();
+  if (dropped && count != 0) return result_with(count);
   // The operator vouches for the handler.
   if (auto* activity = machine_activity::current(); activity != nullptr && !dropped)
     activity->forget_suspects();

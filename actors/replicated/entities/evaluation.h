@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "actors/replicated/entities/incoming_calls.h"
 #include "actors/replicated/entities/outcome_maker.h"
 
 namespace troupe::entity_detail {
@@ -13,7 +14,8 @@ namespace troupe::entity_detail {
 // leaves its steps in the outcome_maker. `to_own` converts the messages of the command's envelope.
 class evaluation {
  public:
-  evaluation(outcome_maker& maker, const idempotency_table& keys) : maker_(maker), keys_(keys) {}
+  evaluation(outcome_maker& maker, incoming_calls& incoming, const idempotency_table& keys)
+      : maker_(maker), incoming_(incoming), keys_(keys) {}
 
   std::string request(const message_entry& entry, const translator& to_own);
   std::string idempotent(std::string_view payload, uint64_t window_ms, const translator& to_own);
@@ -21,7 +23,7 @@ class evaluation {
   std::string calls(const types_envelope& batch, const translator& to_own, types_envelope answer);
   std::string responses(const types_envelope& batch, const translator& to_own);
   std::string fail_calls(const std::string& target);
-  // Drops the failing event with this id, or without an id makes all of them due.
+  // Drops the failing event or call with this id, or without an id makes all of them due.
   std::string end_failures(std::optional<uint64_t> dropped);
 
   // A command that pauses the calls, or ends the pause, is logged as it is.
@@ -37,6 +39,7 @@ class evaluation {
   bool respond(std::string_view entry, const translator& to_own);
 
   outcome_maker& maker_;
+  incoming_calls& incoming_;
   const idempotency_table& keys_;
   std::set<idempotency_table::key_hash> new_keys_;
   std::string converted_;  // the body of the last addressed message, if it was converted

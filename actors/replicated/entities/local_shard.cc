@@ -61,8 +61,8 @@ void local_shard::deliver_calls() {
 
 void local_shard::deliver(const std::string& target, uint64_t caller,
                           const numbered_entries& calls) {
-  const auto result = write(bytes_of(
-      {own_request::calls{}, codec::encode(types_envelope{.source = caller, .messages = calls})}));
+  const types_envelope sent{.source = caller, .messages = calls, .target = takes_late_responses};
+  const auto result = write(bytes_of({own_request::calls{}, codec::encode(sent)}));
   const auto answer = value_in_result<types_envelope>(result);
   if (!answer) throw std::runtime_error("a call is not delivered: " + to_text(error_in(result)));
   const types_envelope responses{.messages = responses_to(program_, calls, *answer),

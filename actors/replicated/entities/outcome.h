@@ -18,7 +18,7 @@ using queue_id = uint32_t;
 inline constexpr queue_id timer_queue = 0;
 
 // The agenda keeps a task as a timer that is never due. So tasks share the bounds, snapshots and
-// conversions of timers.
+// conversions of timers. So does a call that is set aside, which is known by its message.
 inline constexpr uint64_t task_due = UINT64_MAX;
 
 // A timer, call or task.
@@ -27,7 +27,8 @@ struct entity_effect {
   std::string entry;
   uint64_t due = 0;         // the log time at which a timer fires
   std::string schema = {};  // of a retired type; all others are logged in the agreed types
-  // The id that the entity has got for it in another cluster.
+  // The id that the entity has got for it in another cluster; of a call that is set aside, the id
+  // that its sender has got.
   std::optional<uint64_t> imported_id = {};
   // Not logged: as in agenda_index::large_calls.
   uint64_t extra_calls = 0;
@@ -121,6 +122,19 @@ struct task_step {
   friend auto inspect(auto& f, task_step& s) { return f(s.agenda_id, s.next); }
 };
 
+struct next_attempt {
+  uint64_t due = 0;        // a log time
+  std::string error = {};  // of the last attempt; empty if it only waits for an earlier call
+  friend auto inspect(auto& f, next_attempt& a) { return f(a.due, a.error); }
+};
+
+// Needs cluster version 6, as does the effect that sets a call aside.
+struct set_aside_step {
+  uint64_t agenda_id = 0;
+  std::optional<next_attempt> next = {};  // none: its response is on its way
+  friend auto inspect(auto& f, set_aside_step& s) { return f(s.agenda_id, s.next); }
+};
+
 // Imported states may hold the ids up to this one, so no new effect gets them.
 struct skipped_ids {
   uint64_t up_to = 0;
@@ -135,7 +149,7 @@ struct freeze_step {
 // The payload of own_request::outcomes, which replaces one command.
 struct outcome_entry {
   using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step,
-                            task_step, skipped_ids, freeze_step>;
+                            task_step, skipped_ids, freeze_step, set_aside_step>;
 
   // An entry is valid only after those that were evaluated with it and before it. The numbers show
   // whether one of them was left out, as when its session has just been evicted.

@@ -29,32 +29,64 @@ handled_message unhandled(const addressed_message& m, handled_message::cause by,
   return h;
 }
 
-handled_message run_unless_suspect(const shard_draft& shard, const addressed_message& m) {
+// A suspicion concerns one piece of work. Equal calls are different work, so a call is known by its
+// id. So is a response, since the next attempt of a task may have another result.
+std::string identity_of(const addressed_message& m, uint64_t call_id) {
+  if (m.is(entity_message::kind::response)) return codec::encode(std::tie(m.id, m.to));
+  return call_id != 0 ? codec::encode(std::tie(call_id, m.from, m.to)) : "";
+}
+
+handled_message run_unless_suspect(const shard_draft& shard, const addressed_message& m,
+                                   uint64_t call_id) {
   using why = handled_message::cause;
-  // A response is known by its id, since the next attempt of a task may have another result.
-  const auto of_response =
-      m.is(entity_message::kind::response) ? codec::encode(std::tie(m.id, m.to)) : "";
-  const machine_activity::request running(of_response.empty() ? m.entry.body : of_response,
-                                          m.entry.id);
+  const auto identity = identity_of(m, call_id);
+  const machine_activity::request running(identity.empty() ? m.entry.body : identity, m.entry.id);
   if (running.must_wait())
     return unhandled(m, why::elsewhere,
                      make_error(raft_errc::busy, "an earlier leader still handles it"));
   if (running.is_refused())
-    return unhandled(m, why::harmful, make_error(raft_errc::invalid, running.refusal()));
+    return unhandled(m, running.is_doubted() ? why::doubted : why::harmful,
+                     make_error(raft_errc::invalid, running.refusal()));
+  for (const auto type : {m.entry.id, m.type->twin})
+    if (auto hold = machine_activity::hold_back(type); !hold.empty())
+      return unhandled(m, why::held, make_error(raft_errc::busy, std::move(hold)));
   if (auto ran = run_handler(shard, m)) return *std::move(ran);
   return unhandled(m, why::limit, make_error(raft_errc::invalid, "the message cannot be decoded"));
 }
 
 }  // namespace
 
-// The memory limit spares calls and responses, since their senders have acted on them already.
-handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired) {
-  using why = handled_message::cause;
-  auto h = run_unless_suspect(draft_, m);
-  has_refused_ |= h.has_failed_by(why::harmful);
+handled_message outcome_maker::run(const addressed_message& m, uint64_t call_id) {
+  auto h = run_unless_suspect(draft_, m, call_id);
+  has_refused_ |= h.is_suspect();
+  return h;
+}
+
+// The memory limit spares responses, since their senders have acted on the calls already.
+handled_message outcome_maker::run_and_admit(const addressed_message& m, uint64_t fired) {
+  auto h = run(m);
   if (h.outcome.event) h.outcome.event->fired = fired;
   if (!h.error) admit(h, m.is_from_entity());
   return h;
+}
+
+// A result that makes its entity too large would do so at each retry. So the entity gets the
+// response without it. An error is never replaced, since it says that the call had no effect.
+handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired) {
+  auto h = run_and_admit(m, fired);
+  const bool is_too_large =
+      h.has_failed_by(handled_message::cause::limit) && h.error == raft_errc::too_large;
+  if (!is_too_large || !m.is(entity_message::kind::response) ||
+      !m.type->error_in(m.entry.body).empty())
+    return h;
+  const auto& program = draft_.program();
+  const auto entry = program.description().lose_result.at(m.entry.id)(m.entry.body).value_or("");
+  const auto lost = program.address(entry);
+  if (!lost) return h;
+  auto without_result = run_and_admit(*lost, fired);
+  if (without_result.error) return h;
+  log_failure(m.to.key, "gets a response without its result", to_text(h.error));
+  return without_result;
 }
 
 caf::error outcome_maker::respond(const addressed_message& m) {
@@ -91,6 +123,12 @@ void outcome_maker::add_task_step(task_step step) {
   add_step(std::move(step));
 }
 
+void outcome_maker::add_set_aside_step(set_aside_step step) {
+  constexpr size_t of_numbers = 16;
+  entry_bytes_ += of_numbers + (step.next ? step.next->error.size() : 0);
+  add_step(std::move(step));
+}
+
 void outcome_maker::skip_ids(uint64_t up_to) {
   if (up_to > draft_.last_id()) add_step(skipped_ids{up_to});
   draft_.skip_ids(up_to);
@@ -104,15 +142,20 @@ bool outcome_maker::add_retry(const addressed_message& m, handled_message failed
   return true;
 }
 
-void outcome_maker::migrate(const entity_id& entity) {
-  if (const auto made = add_migrated(entity); !made.ok() && !has_decided())
+bool outcome_maker::migrate(const entity_id& entity) {
+  const auto made = add_migrated(entity);
+  if (absl::IsUnavailable(made)) return false;
+  if (!made.ok() && !has_decided())
     log_failure(entity.key, "cannot be migrated", std::string(made.message()));
+  return true;
 }
 
 absl::Status outcome_maker::add_migrated(const entity_id& entity) {
   const machine_activity::request running(entity.key, entity.type);
   has_refused_ |= running.is_refused();
-  if (running.must_wait() || running.is_refused()) return absl::AbortedError(running.refusal());
+  if (running.is_refused()) return absl::AbortedError(running.refusal());
+  if (running.must_wait() || !machine_activity::hold_back(entity.type).empty())
+    return absl::UnavailableError("");
   machine_activity::on_handler(entity.type);
   machine_activity::on_key(entity.key);
   TROUPE_TRY_LET(auto state, draft_.load(entity));

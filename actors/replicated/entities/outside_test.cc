@@ -265,7 +265,8 @@ TEST(entity_report_test, has_the_state_and_only_the_timers_and_calls_of_that_ent
             R"({"type":"samples::counter","key":"a","shard":"","state":{"total":2,"padding":""},)"
             R"("timers":{"count":0,"first":[]},"calls":{"count":1,"first":[{"id":1,"to":"b",)"
             R"("name":"samples::counter/samples::add","message":{"n":7}}]},)"
-            R"("tasks":{"count":0,"first":[]}})");
+            R"("tasks":{"count":0,"first":[]},"responses":{"count":0,"first":[]},)"
+            R"("set_aside":{"count":0,"first":[]}})");
   const auto other = report_of("b");
   EXPECT_NE(other.find(R"("timers":{"count":101,"first":[{"id":2,"due_ms":1005,)"), other.npos);
   EXPECT_EQ(other.find(R"("id":102)"), other.npos);

@@ -109,6 +109,9 @@ class shard_machine final : public actor_machine {
 
   frames make_outcomes(moment now, frames_view commands);
   std::optional<std::string> evaluate_own(evaluation_parts& parts, const own_entry& entry);
+  void begin_migrations() {
+    for (auto& [type, table] : store_.content().tables) table.begin_migration();
+  }
   int64_t used_bytes() { return static_cast<int64_t>(store_.bytes() + library().keys.bytes()); }
   void count_usage();
 
@@ -124,6 +127,7 @@ class shard_machine final : public actor_machine {
   std::string members_;  // for which the encoder was made
   open_envelope envelope_;
   due_work due_work_;
+  turns turns_;
 };
 
 // -- at the leader --------------------------------------------------------------------------------
@@ -142,7 +146,7 @@ void shard_machine::evaluate(moment now, frames_view commands, frames& replaceme
     encoder_ = std::make_unique<outcome_encoder>(store_.program(), std::move(readers));
     envelope_ = {};  // its answer has the founding id
     // The new members may be able to read a state that could not be logged before.
-    for (auto& [type, table] : store_.content().tables) table.begin_migration();
+    begin_migrations();
   }
   // Making the encoder, filtering and running a handler may each lead to a decision.
   const auto& decision = encoder_->decision();
@@ -160,13 +164,14 @@ void shard_machine::evaluate(moment now, frames_view commands, frames& replaceme
 
 // Returns the work that was due, and then a replacement for each command. It stops at a decision.
 frames shard_machine::make_outcomes(moment now, frames_view commands) {
-  outcome_maker maker(store_, *encoder_, now, shared_->memory.free_bytes());
+  outcome_maker maker(store_, *encoder_, turns_, now, shared_->memory.free_bytes());
   frames made;
   // The pass is taken out, so that the next one starts afresh after an exception.
   auto pass = std::exchange(due_work_, {});
-  pass.run(maker);
+  incoming_calls incoming(maker);
+  pass.run(maker, incoming);
   made.add(maker.has_steps() ? maker.finish_entry("") : "");
-  evaluation_parts parts{maker, {maker, library().keys}};
+  evaluation_parts parts{maker, {maker, incoming, library().keys}};
   auto& e = parts.messages;
   const translator unchanged;
   envelope_.count = 0;
@@ -210,7 +215,10 @@ std::optional<std::string> shard_machine::evaluate_own(evaluation_parts& parts,
   auto& e = parts.messages;
   if (const auto* pause = entry.as<own_request::pause_calls>()) e.on_pause(pause->ms != 0);
   if (entry.is<own_request::fail_calls>()) return e.fail_calls(std::string(entry.payload));
-  if (entry.is<own_request::retry_failures>()) return e.end_failures(std::nullopt);
+  if (entry.is<own_request::retry_failures>()) {
+    begin_migrations();
+    return e.end_failures(std::nullopt);
+  }
   if (const auto* drop = entry.as<own_request::drop_failure>()) return e.end_failures(drop->id);
   if (!entry.has_envelope() || !open(entry, envelope_)) return std::nullopt;
   if (entry.is<own_request::types>()) return envelope_.answer;
@@ -297,6 +305,7 @@ std::string shard_machine::answer_as_shard(const own_entry& query) const {
     return error_result(make_error(raft_errc::not_ready, "requires cluster version 5"));
   if (query.is<own_request::changes>())
     return result_or_error(changes_after(store_, payload_of<change_query>(query)));
+  if (query.is<own_request::set_aside_calls>()) return result_with(list_set_aside(store_));
   if (query.is<own_request::summary>()) return result_with(summarize(store_));
   if (query.is<own_request::export_page>())
     return result_or_error(export_entities(store_, payload_of<export_query>(query)));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "actors/replicated/json/json.h"
 
 namespace troupe::entity_detail {
@@ -39,10 +40,15 @@ entity_message& shard_program::add_message(type_hash id, entity_message::kind wh
   using kind = entity_message::kind;
   if (what == kind::read || what == kind::write) builder_.set_is_read(id, what == kind::read);
   const auto schema = codec::schema::parse(description_.types.messages.at(id).schema);
+  // The requests of an entity are added before its timers.
+  const auto twin =
+      what == kind::timer ? id_of_name(absl::StrReplaceAll(name_of(id), {{"/timer/", "/"}})) : 0;
+  if (messages_.contains(twin)) messages_.at(twin).twin = id;
   return messages_[id] = {.what = what,
                           .entity = entity,
                           .schema = schema,
-                          .wrapped = schema ? schema->of_last_field() : codec::schema()};
+                          .wrapped = schema ? schema->of_last_field() : codec::schema(),
+                          .twin = twin};
 }
 
 void shard_program::add_handler(type_hash message, type_hash entity, entity_handler handler) {

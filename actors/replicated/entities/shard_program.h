@@ -49,6 +49,7 @@ struct entity_message {
   parsed_schema schema = {};
   codec::schema wrapped = {};  // of the program's message; not for a response
   type_hash task = 0;          // of a task: the id of its type without the wrapper
+  type_hash twin = 0;          // the timer or request that has the same handler, if any
 };
 
 // A message, and whom it concerns. A task is addressed to its owner, and has its id as the sender's

@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/protocol/recorder/key_text.h"
 #include "actors/replicated/actor_snapshot.h"
 #include "actors/replicated/entities/shard_draft.h"
 #include "actors/replicated/sessions/snapshot_section.h"
@@ -58,6 +59,11 @@ std::string shard_state::problem() const {
     if (!table.migrates_from() && table.oldest_stored_version() < table.version())
       return "an entity of " + store_.program().at(id).name +
              " cannot be migrated; the leader's log has its key";
+  if (const auto& calls = store_.content().set_aside; !calls.failing().empty()) {
+    const auto& to = calls.all().at(*calls.failing().begin()).between.first;
+    return absl::StrCat("a call to ", store_.program().at(to.type).name, " with the ",
+                        key_text(to.key), " is set aside; see `ctl failures`");
+  }
   const auto tasks = store_.content().tasks.failing();
   if (auto of_events = store_.content().index.problem(); tasks == 0 || !of_events.empty())
     return of_events;
@@ -148,7 +154,8 @@ std::unique_ptr<snapshot_source> shard_state::begin_snapshot() {
   static_cast<void>(into(c.last_number, c.requests_up_to, c.index, c.errors, c.tasks, c.is_frozen,
                          uint64_t{c.tables.size()}));
   for (const auto& [id, table] : c.tables) static_cast<void>(into(id, table));
-  return with_section(outcomes_section, "", snapshot_of_image(std::move(image)));
+  const auto set_aside = c.set_aside.all().empty() ? "" : codec::encode(c.set_aside);
+  return with_section(outcomes_section, set_aside, snapshot_of_image(std::move(image)));
 }
 
 absl::Status shard_state::restore(snapshot_source& from) {
@@ -161,7 +168,10 @@ absl::Status shard_state::restore(snapshot_source& from) {
   const auto recount = [](auto& table) { return table.second.recount(); };
   if (!section || !codec::reader(bytes).get_all(all) || !std::ranges::all_of(c.tables, recount))
     return absl::FailedPreconditionError("its entities cannot be read");
+  if (!section->empty() && !codec::reader(*section).get_all(c.set_aside))
+    return absl::FailedPreconditionError("the calls that it has set aside cannot be read");
   c.tasks.index_all();
+  c.set_aside.index_all();
   store_.content() = std::move(c);
   return absl::OkStatus();
 }
@@ -172,6 +182,7 @@ std::optional<std::unique_ptr<digest_source>> shard_state::begin_digest() {
   const auto& c = store_.content();
   codec::image image{codec::image::purpose::digest};
   static_cast<void>(codec::writer(image)(c.last_number, c.index, c.errors, c.tasks, c.is_frozen));
+  if (!c.set_aside.all().empty()) static_cast<void>(codec::writer(image)(c.set_aside));
   for (const auto& [id, table] : c.tables)
     add_table(image, &table, [](entity_table::stored state, std::string& out) {
       codec::append(out, std::pair(state.layout, state.change));

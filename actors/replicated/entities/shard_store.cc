@@ -43,13 +43,18 @@ addressed_message shard_store::pending(uint64_t agenda_id) const {
   return program_.address(asked().timers().all().at(agenda_id).second).value();
 }
 
+std::string shard_store::error_of(const addressed_message& event) const {
+  const auto found = content_.errors.find(content_.index.failure_id(event.to, event.id));
+  return found != content_.errors.end() ? found->second : "";
+}
+
 size_t shard_store::bytes() const {
   // Beyond what the agenda counts: its order by time, agenda_index and queue_usage.
   constexpr size_t timer_overhead = 256;
   const auto& timers = asked().timers();
   size_t sum = timers.bytes() + timers.all().size() * timer_overhead + asked().calls().bytes();
   for (const auto& [type, table] : content_.tables) sum += table.bytes();
-  return sum + content_.tasks.bytes();
+  return sum + content_.tasks.bytes() + content_.set_aside.bytes();
 }
 
 std::optional<log_time> shard_store::last_progress(queue_id calls) const {
@@ -70,6 +75,7 @@ void shard_store::follow(const agreed_types& agreed) {
         .first->second.agree(schema_of_entity(agreed.types.state, name), version);
   for (auto& [id, table] : content_.tables)
     if (const auto* type = program_.find(id)) table.begin_feed(type->feed_retention_ms);
+  cluster_ = agreed.cluster;
   from_agreed_ = {all_types_of(agreed.types, translator::part::message),
                   program_.description().types};
 }
@@ -148,10 +154,12 @@ void shard_store::add_effect(const entity_id& owner, entity_effect effect) {
     const auto type = type_of_entry(entry);
     const auto agenda_id = add_timer(owner, effect.due, std::move(entry));
     const auto id = effect.imported_id.value_or(agenda_id);
-    if (effect.is_task())
-      content_.tasks.add(agenda_id, {owner, id, type, {.due = asked().now().value}});
-    else
+    if (!effect.is_task())
       index.pending[{owner, id}] = agenda_id;
+    else if (const auto m = pending(agenda_id); m.is_request())
+      content_.set_aside.add(agenda_id, {{owner, m.from}, id, {asked().now().value}});
+    else
+      content_.tasks.add(agenda_id, {owner, id, type, {.due = asked().now().value}});
     return;
   }
   const auto& target = target_of(effect.queue);
@@ -246,6 +254,16 @@ void shard_store::apply(task_step&& step) {
     content_.tasks.add(step.agenda_id, std::move(task));
   } else {
     take_timer(task.owner, step.agenda_id);
+  }
+}
+
+void shard_store::apply(set_aside_step&& step) {
+  auto call = content_.set_aside.take(step.agenda_id);
+  if (step.next) {
+    call.next = *std::move(step.next);
+    content_.set_aside.add(step.agenda_id, std::move(call));
+  } else {
+    take_timer(call.between.first, step.agenda_id);
   }
 }
 

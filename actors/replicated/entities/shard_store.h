@@ -9,6 +9,7 @@
 #include "actors/replicated/entities/agenda_index.h"
 #include "actors/replicated/entities/entity_table.h"
 #include "actors/replicated/entities/queue_usage.h"
+#include "actors/replicated/entities/set_aside_table.h"
 #include "actors/replicated/entities/task_table.h"
 
 namespace troupe::entity_detail {
@@ -27,6 +28,7 @@ struct shard_content {
   uint64_t requests_up_to = 0;  // the end of the part of the log that has requests, if any
   task_table tasks;
   bool is_frozen = false;  // it takes no request that writes, and fires no timer or task
+  set_aside_table set_aside;
 };
 
 class shard_store {
@@ -57,12 +59,15 @@ class shard_store {
   const entity_table* table_of(type_hash type) const;
   entity_keys list(type_hash type, const list_entities& what) const;
   queue_id queue_to(const entity_id& callee) const;
-  // The timer, failed response or task with this id, which must exist.
+  // The timer, failed response, task or call set aside with this id, which must exist.
   addressed_message pending(uint64_t agenda_id) const;
+  // Of the last attempt of a timer or response; empty if it has not failed.
+  std::string error_of(const addressed_message& event) const;
   // What the entities, timers, calls and tasks take in memory, about.
   size_t bytes() const;
 
   // -- only while it logs outcomes --
+  bool sets_calls_aside() const { return cluster_ >= cluster_version::set_aside_calls; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.
   std::optional<log_time> last_progress(queue_id calls) const;
@@ -77,6 +82,7 @@ class shard_store {
   void apply(const finished_calls& calls);
   void apply(const migration_step& step);
   void apply(task_step&& step);
+  void apply(set_aside_step&& step);
   void apply(skipped_ids ids) { asked_->skip_ids(ids.up_to); }
   void apply(freeze_step step) { content_.is_frozen = step.is_on; }
 
@@ -100,6 +106,7 @@ class shard_store {
   machine_version version_ = program_.machine_versions().oldest;
   shard_content content_;
   // The rest is derived.
+  cluster_version cluster_ = cluster_version::none;
   translator from_agreed_;
   queue_usage usage_{0};
   std::map<queue_id, log_time> progress_;

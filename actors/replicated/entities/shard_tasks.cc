@@ -44,7 +44,7 @@ std::string task_evaluation::take_reports(const task_reports& reports) {
                           translator::part::result);
   task_receipt receipt;
   for (const auto& report : reports.all) {
-    if (maker_.is_entry_full()) break;
+    if (!maker_.take_turn(turns::source::task_results)) break;
     if (const auto why = take_report(report, to_own))
       receipt.obstacle = to_text(why);
     else

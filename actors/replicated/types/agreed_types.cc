@@ -144,7 +144,8 @@ absl::Status check_pending(const actor_description& program, const pending_types
     TROUPE_TRY(check(id, "a timer or event", program.types.find_handled(id) != nullptr));
   for (const auto id : pending.outputs)
     TROUPE_TRY(check(id, "an output", program.outputs.contains(id)));
-  for (const auto id : pending.calls) TROUPE_TRY(check(id, "a call", program.calls.contains(id)));
+  for (const auto id : pending.calls)
+    TROUPE_TRY(check(id, "a call", program.calls.contains(id) || program.is_late_response(id)));
   for (const auto id : pending.notices)
     TROUPE_TRY(check(id, "a notice", program.notices.contains(id)));
   return absl::OkStatus();

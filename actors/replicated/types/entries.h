@@ -96,9 +96,13 @@ std::string error_result(const caf::error& error);
 caf::error error_in(std::string_view result);
 // For a message whose `since_version` is not reached.
 caf::error too_early_error(machine_version needed, uint64_t running);
-// The result of a write that has had no effect, because it must wait for a full queue. A front
-// sends such a write again until its deadline. It is an error that equals raft_errc::busy.
+// The result of a write that has had no effect, because it must wait for a full queue or for its
+// turn. A front sends such a write again until its deadline. It is an error that equals
+// raft_errc::busy.
 const std::string& postponed_result();
+// The result of a call for which the calling shard runs no handler now: the target has set the call
+// aside and responds later, or the call is itself such a response.
+inline constexpr std::string_view no_response_result = "\2";
 // Further results of a write that no handler has got.
 std::string full_machine_result();
 std::string reused_key_result();

@@ -22,15 +22,19 @@ struct types_envelope {
   std::string types = {};  // encoded used_types (program_types.h)
   std::vector<uint64_t> senders = {};  // of the next messages, as client::number
   numbered_entries messages = {};      // of calls and responses
-  std::string target = {};             // the call target that has given the responses
-  uint32_t client_timeout_ms = 0;      // of the senders
-  bool spreads_ids = false;            // see agenda::spread_ids
+  // Of responses: the call target that has given them. Of calls: `takes_late_responses`, or empty.
+  std::string target = {};
+  uint32_t client_timeout_ms = 0;  // of the senders
+  bool spreads_ids = false;        // see agenda::spread_ids
 
   friend auto inspect(auto& f, types_envelope& e) {
     return f(e.source, e.types, e.senders, e.messages, e.target, e.client_timeout_ms,
              e.spreads_ids);
   }
 };
+
+// The calling shard has cluster version 6, so the target may set a call aside.
+inline constexpr char takes_late_responses[] = "late";
 
 // The calls that wait for one target, for operators.
 struct call_backlog {
@@ -41,7 +45,8 @@ struct call_backlog {
 };
 using call_backlogs = std::map<std::string, call_backlog>;
 
-// The timers and responses of a shard whose handlers keep failing, for operators.
+// For operators: the timers and responses of a shard whose handlers keep failing, or the calls that
+// it has set aside.
 struct entity_failures {
   static constexpr size_t max_listed = 1000;
   struct failure {

@@ -60,8 +60,10 @@ struct pause_calls {   // returns as agenda::pause_calls
 struct members {};   // the first command of command_format::opening_for, with its `readers`
 struct due_work {};  // the second one
 struct outcomes {};  // of the leader itself, with an outcome_entry
-struct failures {};  // a query for entity_failures
-// These two return how many timers and responses they have found.
+// Queries for entity_failures.
+struct failures {};
+struct set_aside_calls {};
+// These two return how many timers, responses and calls they have found.
 struct retry_failures {};
 struct drop_failure {
   uint64_t id = 0;
@@ -100,7 +102,7 @@ using any =
                  waiting_calls, fail_calls, pause_calls, members, due_work, outcomes, failures,
                  retry_failures, drop_failure, entity, idempotent, due_tasks, task_results, tasks,
                  retry_tasks, fail_task, changes, summary, export_page, check_import, import_lines,
-                 freeze, unknown>;
+                 freeze, set_aside_calls, unknown>;
 
 }  // namespace own_request
 

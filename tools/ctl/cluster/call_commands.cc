@@ -1,5 +1,5 @@
 // Commands about the calls that a replicated actor has made to others, and that still wait, and
-// about the timers and responses of entities that keep failing.
+// about the timers, responses and calls of entities that keep failing.
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -66,35 +66,63 @@ command_result list_calls(session& s) {
   return print_result(s.chosen, {{"targets", targets}}, text);
 }
 
+// A shard fails only as many calls at a time as it has time to handle responses.
 command_result fail_calls(session& s, const std::string& target) {
-  const auto report = [&](uint64_t count) {
-    if (count == 0)
-      return say(refused, absl::StrCat("no call waits for ", absl::CHexEscape(target)));
-    return print_result(s.chosen, {{"target", target}, {"failed", count}},
-                        absl::StrCat(count, count == 1 ? " call has" : " calls have", " failed\n"));
+  TROUPE_TRY_LET(auto waiting, read_from_actor<call_backlogs>(s, {own_request::waiting_calls{}}));
+  uint64_t failed = 0;
+  bool has_more = true;
+  const auto add = [&](uint64_t count) {
+    failed += count;
+    has_more = count != 0 && failed < waiting[target].calls;
+    return done;
   };
-  return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, report);
+  while (has_more) {
+    auto step =
+        write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, add);
+    if (!step.ok() || *step != done) return step;
+  }
+  if (failed == 0)
+    return say(refused, absl::StrCat("no call waits for ", absl::CHexEscape(target)));
+  return print_result(s.chosen, {{"target", target}, {"failed", failed}},
+                      absl::StrCat(failed, failed == 1 ? " call has" : " calls have", " failed\n"));
 }
 
 absl::StatusOr<action> parse_fail_calls(words args) {
   return [target = args[0]](session& s) { return fail_calls(s, target); };
 }
 
-std::string line_of_failure(const entity_failures::failure& f) {
-  return absl::StrCat(f.is_timer ? "timer " : "response ", f.id, " of ", absl::CHexEscape(f.type),
-                      " '", absl::CHexEscape(f.key), "': ", absl::CHexEscape(f.error), "\n");
+struct failure_list {
+  struct failure : entity_failures::failure {
+    const char* kind = "";
+  };
+  uint64_t count = 0;
+  std::vector<failure> oldest;
+};
+
+// A leader before 0.7.0 does not know the second query, and sets no call aside.
+absl::StatusOr<failure_list> read_failures(session& s) {
+  TROUPE_TRY_LET(const auto events, read_from_actor<entity_failures>(s, {own_request::failures{}}));
+  auto calls = read_from_actor<entity_failures>(s, {own_request::set_aside_calls{}});
+  if (absl::IsFailedPrecondition(calls.status())) calls = entity_failures();
+  TROUPE_TRY(calls.status());
+  failure_list all{events.count + calls->count};
+  for (const auto& f : events.oldest) all.oldest.push_back({f, f.is_timer ? "timer" : "response"});
+  for (const auto& f : calls->oldest) all.oldest.push_back({f, "call"});
+  return all;
+}
+
+std::string line_of_failure(const failure_list::failure& f) {
+  return absl::StrCat(f.kind, " ", f.id, " of ", absl::CHexEscape(f.type), " '",
+                      absl::CHexEscape(f.key), "': ", absl::CHexEscape(f.error), "\n");
 }
 
 command_result list_failures(session& s) {
-  TROUPE_TRY_LET(const auto all, read_from_actor<entity_failures>(s, {own_request::failures{}}));
+  TROUPE_TRY_LET(const auto all, read_failures(s));
   auto listed = nlohmann::json::array();
   std::string text = all.count == 0 ? "no timer or response keeps failing\n" : "";
   for (const auto& f : all.oldest) {
-    listed.push_back({{"id", f.id},
-                      {"kind", f.is_timer ? "timer" : "response"},
-                      {"type", f.type},
-                      {"key", f.key},
-                      {"error", f.error}});
+    listed.push_back(
+        {{"id", f.id}, {"kind", f.kind}, {"type", f.type}, {"key", f.key}, {"error", f.error}});
     text += line_of_failure(f);
   }
   if (all.count > listed.size())
@@ -117,7 +145,7 @@ command_result retry_failures(session& s) {
 }
 
 command_result drop_failure(session& s, uint64_t id) {
-  TROUPE_TRY_LET(const auto all, read_from_actor<entity_failures>(s, {own_request::failures{}}));
+  TROUPE_TRY_LET(const auto all, read_failures(s));
   const auto found = std::ranges::find(all.oldest, id, &entity_failures::failure::id);
   if (found == all.oldest.end()) return say(refused, absl::StrCat("no failure has the id ", id));
   return end_failures(s, {own_request::drop_failure{id}}, "dropped",
@@ -139,7 +167,7 @@ std::span<const command> call_commands() {
       {"calls", just<list_calls>, "lists the targets for which a replicated actor's calls wait"},
       {"fail-calls TARGET", parse_fail_calls, "answers all calls to that target with an error"},
       {"failures", just<list_failures>,
-       "lists the entities' timers and responses that keep failing"},
+       "lists the entities' timers, responses and calls that keep failing"},
       {"retry-failures", just<retry_failures>, "runs their handlers again now"},
       {"drop-failure NUMBER", parse_drop_failure, "drops one of them, for good"},
   };

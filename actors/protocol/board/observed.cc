@@ -19,6 +19,20 @@ std::string_view to_string(waited how) {
   return "unknown";
 }
 
+raft_errc code_of(waited how, const observed& board) {
+  switch (how) {
+    case waited::ok:
+      return raft_errc::none;
+    case waited::timed_out:
+      return raft_errc::outcome_unknown;
+    case waited::busy:
+      return raft_errc::busy;
+    case waited::shutting_down:
+      break;
+  }
+  return board.why_ended();
+}
+
 void observed::post_committed(log_index index) {
   post([&](metrics& m) {
     m.committed = std::max(m.committed, index);

@@ -175,4 +175,7 @@ class observed {
   std::function<void()> rouse_;
 };
 
+// The code for a wait that ended like this.
+raft_errc code_of(waited how, const observed& board);
+
 }  // namespace troupe

@@ -14,7 +14,7 @@ namespace {
 uint64_t first_of(log_index last, size_t count) { return last.value + 1 - count; }
 
 // Takes the commit callbacks of a load. The function that is returned calls them.
-auto take_notices(intake::load& load, const log_id& last) {
+auto take_notices(edge_intake::load& load, const log_id& last) {
   return [notices = std::exchange(load.on_commit, {}), whole = static_cast<bool>(load.whole), last,
           first = first_of(last.index, load.callbacks.size())]() mutable {
     for (auto& [item, told] : notices)
@@ -22,7 +22,7 @@ auto take_notices(intake::load& load, const log_id& last) {
   };
 }
 
-void answer_each(intake::load& load, const outcome& o, bool consecutive) {
+void answer_each(edge_intake::load& load, const outcome& o, bool consecutive) {
   answer a{o.code, o.leader, o.index, {}, o.under};
   const size_t count = load.callbacks.size();
   auto result = o.results.begin();
@@ -39,7 +39,7 @@ void answer_each(intake::load& load, const outcome& o, bool consecutive) {
 
 }  // namespace
 
-void answer_load(intake::load& load, const outcome& o, bool consecutive) {
+void answer_load(edge_intake::load& load, const outcome& o, bool consecutive) {
   // The load is committed, even if the notice of that never came.
   if (o.code == raft_errc::none) take_notices(load, {o.under, o.index})();
   if (load.whole)
@@ -53,20 +53,6 @@ void answer_load(intake::load& load, const outcome& o, bool consecutive) {
 raft_errc code_of_failure(const caf::error& e, const observed& board) {
   if (e != caf::sec::request_receiver_down) return code_of(e, raft_errc::outcome_unknown);
   return board.ended() ? board.why_ended() : raft_errc::not_leader;
-}
-
-raft_errc code_of(waited how, const observed& board) {
-  switch (how) {
-    case waited::ok:
-      return raft_errc::none;
-    case waited::timed_out:
-      return raft_errc::outcome_unknown;
-    case waited::busy:
-      return raft_errc::busy;
-    case waited::shutting_down:
-      break;
-  }
-  return board.why_ended();
 }
 
 edge::edge(handle::pointer self, options o) : self_(self), options_(std::move(o)) {
@@ -137,7 +123,7 @@ void edge::send_reads() {
 }
 
 template <class Receiver, class Message>
-void edge::submit(const Receiver& to, intake::load load, size_t& in_flight, Message message) {
+void edge::submit(const Receiver& to, edge_intake::load load, size_t& in_flight, Message message) {
   const auto id = message.id;
   const auto now = self_->clock().now();
   const auto until = load.until.value_or(now + bounded(load.under.deadline));

@@ -47,7 +47,7 @@ class edge {
   void send_writes();
   void send_reads();
   template <class Receiver, class Message>
-  void submit(const Receiver& to, intake::load load, size_t& in_flight, Message message);
+  void submit(const Receiver& to, edge_intake::load load, size_t& in_flight, Message message);
   void finish(size_t& in_flight, request_id id, const outcome& o);
   request_id next_id();
 
@@ -60,10 +60,8 @@ class edge {
 };
 
 // Makes the callbacks of a load. `consecutive`: its items are next to each other in the log.
-void answer_load(intake::load& load, const outcome& o, bool consecutive);
+void answer_load(edge_intake::load& load, const outcome& o, bool consecutive);
 // The code for a request that failed with a CAF error.
 raft_errc code_of_failure(const caf::error& e, const observed& board);
-// The code for a wait that ended like this.
-raft_errc code_of(waited how, const observed& board);
 
 }  // namespace troupe

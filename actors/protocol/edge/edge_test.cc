@@ -183,7 +183,7 @@ TEST_F(edge_test, a_callback_may_drop_the_last_handle_before_its_call_has_return
   std::optional<raft> node;
   std::weak_ptr<int> parts;
   const auto on_wake = [&] {
-    for (intake* in : {&inputs_->writes, &inputs_->reads})
+    for (edge_intake* in : {&inputs_->writes, &inputs_->reads})
       if (auto load = in->take())
         answer_load(*load, {{}, raft_errc::none, {}, log_index(7), commands(1)}, true);
     EXPECT_FALSE(node) << "the callback has not run";

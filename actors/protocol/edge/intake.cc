@@ -8,7 +8,7 @@ namespace troupe {
 namespace {
 
 // The costs besides the bytes. What a closure holds is a guess: a promise and two pointers.
-constexpr size_t load_cost = sizeof(intake::load);
+constexpr size_t load_cost = sizeof(edge_intake::load);
 constexpr size_t closure_cost = 64;
 constexpr size_t item_cost = sizeof(uint32_t) + sizeof(callback) + closure_cost;
 constexpr size_t notice_cost = sizeof(std::pair<uint32_t, commit_callback>) + closure_cost;
@@ -24,26 +24,26 @@ frames with_capacity(size_t bytes) {
 
 }  // namespace
 
-size_t intake::cost_of(const load& l) {
+size_t edge_intake::cost_of(const load& l) {
   return load_cost + l.items.bytes().size() + l.callbacks.size() * (item_cost - sizeof(uint32_t)) +
          l.on_commit.size() * notice_cost;
 }
 
-std::optional<intake::pushed> intake::refuse(size_t payload, size_t cost) const {
+std::optional<edge_intake::pushed> edge_intake::refuse(size_t payload, size_t cost) const {
   if (closed_) return pushed::closed;
-  if (payload > bound) return pushed::too_large;
+  if (payload > intake::bound) return pushed::too_large;
   // An item whose costs alone are over the bound is taken when nothing else waits.
-  if (bytes_ > 0 && bytes_ + cost > bound) return pushed::full;
+  if (bytes_ > 0 && bytes_ + cost > intake::bound) return pushed::full;
   return std::nullopt;
 }
 
-intake::pushed intake::taken(size_t cost) {
+edge_intake::pushed edge_intake::taken(size_t cost) {
   bytes_ += cost;
   return std::exchange(awake_, true) ? pushed::more : pushed::first;
 }
 
-intake::pushed intake::push(std::string_view item, const terms& t, callback&& done,
-                            commit_callback&& on_commit) {
+edge_intake::pushed edge_intake::push(std::string_view item, const terms& t, callback&& done,
+                                      commit_callback&& on_commit) {
   std::lock_guard lock(mutex_);
   const bool joins =
       !loads_.empty() && !loads_.back().whole && !loads_.back().until && loads_.back().under == t;
@@ -62,7 +62,7 @@ intake::pushed intake::push(std::string_view item, const terms& t, callback&& do
   return taken(cost);
 }
 
-intake::pushed intake::push(load&& one) {
+edge_intake::pushed edge_intake::push(load&& one) {
   std::lock_guard lock(mutex_);
   const size_t cost = cost_of(one);
   if (const auto refused = refuse(one.items.bytes().size(), cost)) return *refused;
@@ -70,12 +70,12 @@ intake::pushed intake::push(load&& one) {
   return taken(cost);
 }
 
-void intake::rouse() {
+void edge_intake::rouse() {
   std::lock_guard lock(mutex_);
   awake_ = true;
 }
 
-std::optional<intake::load> intake::take() {
+std::optional<edge_intake::load> edge_intake::take() {
   std::lock_guard lock(mutex_);
   awake_ = loads_.size() > 1;
   if (loads_.empty()) return std::nullopt;
@@ -88,13 +88,13 @@ std::optional<intake::load> intake::take() {
   return oldest;
 }
 
-void intake::set_deadlines(instant now) {
+void edge_intake::set_deadlines(instant now) {
   std::lock_guard lock(mutex_);
   for (auto& l : loads_)
     if (!l.until) l.until = now + bounded(l.under.deadline);
 }
 
-std::vector<intake::load> intake::take_if(absl::FunctionRef<bool(const load&)> wanted) {
+std::vector<edge_intake::load> edge_intake::take_if(absl::FunctionRef<bool(const load&)> wanted) {
   std::lock_guard lock(mutex_);
   std::vector<load> taken;
   if (std::ranges::none_of(loads_, wanted)) return taken;
@@ -105,18 +105,18 @@ std::vector<intake::load> intake::take_if(absl::FunctionRef<bool(const load&)> w
   return taken;
 }
 
-bool intake::empty() {
+bool edge_intake::empty() {
   std::lock_guard lock(mutex_);
   return loads_.empty();
 }
 
-bool intake::is_crowded() {
+bool edge_intake::is_crowded() {
   constexpr size_t many_loads = 16;
   std::lock_guard lock(mutex_);
   return loads_.size() >= many_loads;
 }
 
-std::deque<intake::load> intake::close() {
+std::deque<edge_intake::load> edge_intake::close() {
   std::lock_guard lock(mutex_);
   closed_ = true;
   return std::exchange(loads_, {});

@@ -16,8 +16,8 @@
 
 namespace troupe {
 
-// Thread safe.
-class intake {
+// Holds up to intake::bound. Thread safe.
+class edge_intake {
  public:
   // All items of a load have the same terms; other terms start a new load.
   struct terms {
@@ -42,10 +42,6 @@ class intake {
     std::optional<instant> until = {};
     trace_context trace = {};
   };
-
-  // The most bytes that may wait: items, and for each closure its own size and a guess of what it
-  // holds. One proposal holds no more than this, too.
-  static constexpr size_t bound = 32 << 20;
 
   enum class pushed { first, more, full, too_large, closed };
   // `first`: the edge must be woken. `full`: over the bound for now. `too_large`: over it in any
@@ -83,11 +79,11 @@ class intake {
 
 // Both intakes of a node; shared by all copies of its handle.
 struct intakes {
-  intake writes;
-  intake reads;
+  edge_intake writes;
+  edge_intake reads;
   // The loads that the edge has sent and that have no outcome yet. Whoever removes one answers it.
   std::mutex sending;
-  std::map<request_id, intake::load> sent;
+  std::map<request_id, edge_intake::load> sent;
   // Held around the program's callbacks, which run one at a time. Taken before `sending`.
   std::timed_mutex answering;
   // The watchdog will look again without being woken, soon enough for calls with this deadline.

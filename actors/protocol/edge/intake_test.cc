@@ -6,7 +6,7 @@
 namespace troupe {
 namespace {
 
-using pushed = intake::pushed;
+using pushed = edge_intake::pushed;
 
 bool taken(pushed how) { return how == pushed::first || how == pushed::more; }
 
@@ -18,12 +18,12 @@ size_t fill(const std::function<pushed()>& push) {
   return n;
 }
 
-void drain(intake& in) {
+void drain(edge_intake& in) {
   while (in.take()) continue;
 }
 
 TEST(intake_test, commands_without_a_byte_are_bounded_by_what_waits_with_them) {
-  intake in;
+  edge_intake in;
   const auto push = [&] { return in.push("", {}, [](const answer&) {}, {}); };
   const size_t most = fill(push);
   EXPECT_LE(most * sizeof(callback), intake::bound);
@@ -33,7 +33,7 @@ TEST(intake_test, commands_without_a_byte_are_bounded_by_what_waits_with_them) {
 }
 
 TEST(intake_test, a_notice_of_the_commit_costs_as_well) {
-  intake in;
+  edge_intake in;
   const auto plain = [&] { return in.push("", {}, [](const answer&) {}, {}); };
   const auto curious = [&] {
     return in.push(
@@ -48,20 +48,20 @@ TEST(intake_test, a_notice_of_the_commit_costs_as_well) {
 }
 
 TEST(intake_test, empty_loads_are_bounded) {
-  intake in;
+  edge_intake in;
   const auto push = [&] {
-    intake::load l;
+    edge_intake::load l;
     l.whole = [](const outcome&) {};
     return in.push(std::move(l));
   };
   const size_t most = fill(push);
-  EXPECT_LE(most * sizeof(intake::load), intake::bound);
+  EXPECT_LE(most * sizeof(edge_intake::load), intake::bound);
   drain(in);
   EXPECT_EQ(fill(push), most);
 }
 
 TEST(intake_test, bytes_are_bounded_and_what_can_never_fit_is_told_apart) {
-  intake in;
+  edge_intake in;
   const std::string half(intake::bound / 2, 'x'), all(intake::bound, 'x');
   EXPECT_EQ(in.push(half, {}, {}, {}), pushed::first);
   EXPECT_EQ(in.push(half, {}, {}, {}), pushed::full) << "with what it costs besides";
@@ -73,7 +73,7 @@ TEST(intake_test, bytes_are_bounded_and_what_can_never_fit_is_told_apart) {
 }
 
 TEST(intake_test, what_is_refused_keeps_its_callbacks) {
-  intake in;
+  edge_intake in;
   in.close();
   int called = 0;
   callback done = [&](const answer&) { ++called; };

@@ -12,12 +12,12 @@ namespace {
 // Answers the late loads of one kind, and returns whether any of the other kind is late.
 bool expire(intakes& calls, instant now, bool only_futures) {
   bool others = false;
-  const auto is_late = [&](const intake::load& l) {
+  const auto is_late = [&](const edge_intake::load& l) {
     if (!l.until || now < *l.until) return false;
     others |= l.under.only_futures != only_futures;
     return l.under.only_futures == only_futures;
   };
-  std::vector<std::pair<intake::load, outcome>> late;
+  std::vector<std::pair<edge_intake::load, outcome>> late;
   std::unique_lock table(calls.sending);
   for (auto* in : {&calls.writes, &calls.reads})
     for (auto& load : in->take_if(is_late))
@@ -41,7 +41,7 @@ struct most_urgent {
 
 most_urgent most_urgent_of(intakes& calls) {
   most_urgent found;
-  const auto note = [&](const intake::load& l) {
+  const auto note = [&](const edge_intake::load& l) {
     found.deadline = std::min(found.deadline, bounded(l.under.deadline));
     found.until = std::min(found.until, l.until.value_or(instant::max()));
     return false;

@@ -25,26 +25,26 @@ outcome_callback fulfil(std::shared_ptr<std::promise<outcome>> promise) {
 }
 
 // Wakes edge and watchdog if necessary. Returns why nothing was taken, or `none`.
-raft_errc settle(const node_parts& p, intake::pushed how, duration deadline) {
+raft_errc settle(const node_parts& p, edge_intake::pushed how, duration deadline) {
   switch (how) {
-    case intake::pushed::first:
+    case edge_intake::pushed::first:
       caf::anon_send(p.edge, wake{});
       [[fallthrough]];
-    case intake::pushed::more:
+    case edge_intake::pushed::more:
       if (p.inputs->watch(bounded(deadline)))
         caf::anon_send(caf::actor_cast<watchdog_actor>(p.watchdog), wake{});
       return raft_errc::none;
-    case intake::pushed::full:
+    case edge_intake::pushed::full:
       return raft_errc::busy;
-    case intake::pushed::too_large:
+    case edge_intake::pushed::too_large:
       return raft_errc::too_large;
-    case intake::pushed::closed:
+    case edge_intake::pushed::closed:
       break;
   }
   return p.board->why_ended();
 }
 
-void push_whole(const node_parts& p, intake& in, intake::load load) {
+void push_whole(const node_parts& p, edge_intake& in, edge_intake::load load) {
   const auto deadline = load.under.deadline;
   const auto why = settle(p, in.push(std::move(load)), deadline);
   if (why != raft_errc::none) answer_load(load, outcome{{}, why, {}, {}, {}}, false);
@@ -55,12 +55,13 @@ trace_context context_of(const node_parts& p, std::string_view traceparent) {
   return wanted ? trace_context::parse(traceparent) : trace_context();
 }
 
-void push(const node_parts& p, intake& in, std::string_view item, const intake::terms& under,
-          callback&& done, commit_callback&& on_commit, std::string_view traceparent) {
+void push(const node_parts& p, edge_intake& in, std::string_view item,
+          const edge_intake::terms& under, callback&& done, commit_callback&& on_commit,
+          std::string_view traceparent) {
   // A message has one trace context, so a sampled item begins a load. Where many loads wait, the
   // trace is given up and not the batching.
   if (const auto trace = context_of(p, traceparent); trace.sampled && !in.is_crowded()) {
-    intake::load load{.under = under, .trace = trace};
+    edge_intake::load load{.under = under, .trace = trace};
     load.items.add(item);
     load.callbacks.push_back(std::move(done));
     if (on_commit) load.on_commit.emplace_back(0, std::move(on_commit));
@@ -71,14 +72,14 @@ void push(const node_parts& p, intake& in, std::string_view item, const intake::
   if (why != raft_errc::none && done) done({why, {}, {}, {}});
 }
 
-intake::terms terms_of(const write_options& how, bool has_future) {
+edge_intake::terms terms_of(const write_options& how, bool has_future) {
   return {how.only_under, read_mode::linearizable, how.deadline,
           has_future,     how.frees_space,         how.evaluate};
 }
 
 void push_many(const node_parts& p, frames commands, outcome_callback done, write_options how,
                bool has_future) {
-  intake::load load{terms_of(how, has_future), std::move(commands), {}, std::move(done), {}};
+  edge_intake::load load{terms_of(how, has_future), std::move(commands), {}, std::move(done), {}};
   if (how.on_commit) load.on_commit.emplace_back(0, std::move(how.on_commit));
   load.trace = context_of(p, how.traceparent);
   push_whole(p, p.inputs->writes, std::move(load));

@@ -3,6 +3,7 @@
 import collections
 import os
 import re
+from pathlib import Path
 from typing import Callable, Iterable, Iterator, Sequence
 
 from clang.cindex import Cursor, Diagnostic, TranslationUnit  # type: ignore
@@ -13,6 +14,8 @@ from testing.released.api import declarations
 # A name in the namespace troupe, or the path of a header, with what belongs to it.
 Table = dict[str, set[str]]
 NAME = re.compile(r'troupe(?:::\w+)+')
+# What cannot be a word of prose: `a::b` or `a_b`, but no path.
+CODE_WORD = re.compile(r'(?<![\w./-])\w+(?:(?:::|_)\w+)+(?!\w|\.h)')
 
 
 def closure(start: Iterable[str], successors: Callable[[str], Iterable[str]]) -> set[str]:
@@ -21,6 +24,10 @@ def closure(start: Iterable[str], successors: Callable[[str], Iterable[str]]) ->
         reached |= new
         new = {successor for item in new for successor in successors(item)} - reached
     return reached
+
+
+def subject(line: str) -> str:
+    return line.partition(': ')[0]
 
 
 def is_found_by_argument(name: str) -> bool:
@@ -47,11 +54,13 @@ class Headers:
 
     def offered(self) -> set[str]:
         """All that a program can use, supported or not."""
-        places = self._places(lambda path: closure([path], self._includes.__getitem__))
+        places = self._places(self._includes.__getitem__, self._lines)
         return places.union(*self._lines.values())
 
-    def promised(self, documented: Sequence[str], is_excepted: Callable[[str], bool]) -> set[str]:
-        """What the headers declare, the `documented` headers and names, and their types."""
+    def promised(self, documented: Sequence[str], is_excepted: Callable[[str], bool],
+                 manual: str = '') -> set[str]:
+        """What the headers declare, the `documented` headers and names, and their types. Also
+        what the headers' comments or the `manual` name."""
         def lines(name: str) -> list[str]:
             return [line for line in self._lines.get(name, ()) if not is_excepted(line)]
 
@@ -61,9 +70,17 @@ class Headers:
                 for cursor in self._cursors[name]:
                     yield from declarations.aliases_in(cursor)
 
+        def includes(file: str) -> set[str]:
+            return self._includes[file].difference(self._paths)
+
+        named = self._named_in(manual)
         roots = [name for path in [*self._paths, *documented] for name in self._names[path]]
-        names = closure([*roots, *documented], mentions)
-        listing = {line for line in self._places(lambda path: [path]) if not is_excepted(line)}
+        names = closure([*roots, *documented, *named], mentions)
+        # The mention of a member does not promise the rest of its class.
+        members = {name: found for name in self._lines.keys() - names
+                   if (found := [line for line in lines(name) if subject(line) in named])}
+        places = self._places(includes, [*filter(lines, names), *members])
+        listing = {line for line in places if not is_excepted(line)}.union(*members.values())
         for name in self._lines:
             if is_found_by_argument(name):
                 listing |= {line for line in lines(name) if names >= set(NAME.findall(line)[1:])}
@@ -71,10 +88,24 @@ class Headers:
                 listing.update(lines(name))
         return listing
 
-    def _places(self, files_of: Callable[[str], Iterable[str]]) -> set[str]:
-        return {f'{path}: header' for path in self._paths} | {
-            f'{name}: in {path}'
-            for path in self._paths for file in files_of(path) for name in self._names[file]}
+    def _named_in(self, manual: str) -> set[str]:
+        sources = ''.join(Path(self._root, path).read_text('utf-8') for path in self._paths)
+        words = set(CODE_WORD.findall('\n'.join([manual, *re.findall('//.*', sources)])))
+        # A word such as `begin_snapshot` means the member, not the internal message of that name.
+        words -= {subject(line).rpartition('::')[2] for name, lines in self._lines.items()
+                  for line in lines if subject(line) != name}
+        return {'troupe::' + word.removeprefix('troupe::') for word in words}
+
+    def _places(self, includes: Callable[[str], Iterable[str]], names: Iterable[str]) -> set[str]:
+        """Which of the `names` and of the other headers each header brings."""
+        places, wanted = set[str](), set(names)
+        for path in self._paths:
+            places.add(f'{path}: header')
+            for file in closure([path], includes):
+                places |= {f'{name}: in {path}' for name in self._names[file] & wanted}
+                places |= {f'{path}: includes {other}'
+                           for other in self._includes[file].intersection(self._paths)}
+        return places
 
     def _path(self, file: object) -> str:
         return os.path.normpath(str(file)).removeprefix(self._root)

@@ -14,8 +14,12 @@ SAMPLE = {
     'board.h': '''namespace troupe {
         struct board { bool full() const; };
         struct unrelated {};
+        struct queue { static const int bound = 1; void push(); };
+        void log_to(int);
         /* board.h */ }''',
+    'id.h': '#pragma once\nnamespace troupe { struct id {}; }',
     'node.h': '''#include "board.h"
+        #include "id.h"
         #define TROUPE_MACRO
         namespace troupe {
         enum class mode { stale, lease };
@@ -23,7 +27,7 @@ SAMPLE = {
         struct machine { virtual void apply(int); };
         class node { public: board* look(); void put(options, int n = 1); void put(char); };
         template <class T> T spawn(T seed);
-        void stop();
+        void stop();  // drops up to queue::bound writes
         }'''}
 
 
@@ -32,6 +36,7 @@ class Releases(unittest.TestCase):
         promised = {line for lines in promises.recorded().values() for line in lines
                     if not promises.is_excepted(line)}
         self.assertIn('troupe::observed::disk_full: () const -> bool', promised)
+        self.assertIn('troupe::intake: in actors/raft.h', promised)
         if gone := promises.broken(source_tree.ROOT, promised):
             self.fail('\n'.join(['restore these (testing/released/api/README.md):', *gone]))
 
@@ -46,7 +51,8 @@ class Changes(unittest.TestCase):
     def setUp(self):
         self.root = self.enterContext(tempfile.TemporaryDirectory())
         self.write({})
-        self.promised = Headers(self.root, ['node.h']).promised((), promises.is_excepted)
+        self.promised = Headers(self.root, ['node.h', 'id.h']).promised(
+            (), promises.is_excepted, manual='Call `log_to(2)`. The rest is unrelated.')
         self.promised.add('//:node: target')
 
     def write(self, changes):
@@ -64,6 +70,13 @@ class Changes(unittest.TestCase):
         Path(self.root, 'node.h').unlink()
         self.assertIn('node.h', self.broken())
 
+    def test_a_name_that_no_longer_comes_with_its_header_is_found(self):
+        moved = {'void log_to(int);': '', 'struct id {};': 'void log_to(int);'}
+        self.write(moved)
+        self.assertEqual(self.broken(), {'id'})
+        self.write(moved | {'#include "id.h"': ''})
+        self.assertEqual(self.broken(), {'id', 'log_to', 'node.h'})
+
     def test_incompatible_changes_are_found(self):
         for old, new, name in (
                 ('"node"', '"other"', '//:node'),
@@ -71,6 +84,9 @@ class Changes(unittest.TestCase):
                 ('#define TROUPE_MACRO', '', 'TROUPE_MACRO'),
                 ('void stop();', '', 'stop'),
                 ('stop()', 'stop() = delete', 'stop'),
+                ('static const int bound = 1;', '', 'queue::bound'),
+                ('void log_to(int);', '', 'log_to'),
+                ('#include "id.h"', '', 'node.h'),
                 ('bool full() const;', '', 'board::full'),
                 ('full() const', 'full()', 'board::full'),
                 ('bool full', 'void full', 'board::full'),
@@ -88,6 +104,7 @@ class Changes(unittest.TestCase):
     def test_compatible_changes_pass(self):
         for changes in (
                 {'struct unrelated {};': ''},
+                {'void push();': ''},
                 {'void stop();': '', '/* board.h */': 'void stop();'},
                 {'struct board': 'struct base', '/* board.h */': 'struct board : base {};'},
                 {'struct board': 'struct panel', '/* board.h */': 'using board = panel;'},

@@ -2,6 +2,7 @@
 
 import re
 import sys
+from pathlib import Path
 
 from testing.released.api import promises
 from testing.released.api.headers import Headers
@@ -9,6 +10,7 @@ from tools.docs import api_reference
 from tools.lint import source_tree
 
 # The manual has programs use these headers and names, but no supported signature leads to them.
+# Those that it writes as `a::b` or `a_b` need no entry.
 DOCUMENTED = (
     'TROUPE_FIELDS', 'TROUPE_MESSAGE_TYPES', 'actors/protocol/board/until.h', 'actors/cow_map.h',
     'actors/member_options.h', 'actors/protocol/messages/errors.h',
@@ -20,13 +22,20 @@ DOCUMENTED = (
     'troupe::types')
 # These define types that the supported headers only declare.
 NOT_INCLUDED = ('actors/command_format.h',)
+# These pages name internals.
+NOT_FOR_PROGRAMS = ('architecture', 'contributing', 'glossary', 'upgrade')
+
+
+def manual(root: str) -> str:
+    pages = [Path(root, 'README.md'), *Path(root).glob('tools/docs/*.md')]
+    return ''.join(page.read_text('utf-8') for page in pages if page.stem not in NOT_FOR_PROGRAMS)
 
 
 def supported_api() -> set[str]:
     cells = re.findall(r'^\| (`//.*?) \|', source_tree.read('tools/docs/embedding.md'), re.M)
     targets = {f'{label}: target' for label in re.findall(r'//[\w/:]+', ' '.join(cells))}
     headers = Headers(source_tree.ROOT, [*api_reference.supported_headers(), *NOT_INCLUDED])
-    return targets | headers.promised(DOCUMENTED, promises.is_excepted)
+    return targets | headers.promised(DOCUMENTED, promises.is_excepted, manual(source_tree.ROOT))
 
 
 def record(version: str) -> None:

@@ -1,9 +1,9 @@
 """`record PROGRAMS OUT.tar.xz` stores data directories that the programs of a release write.
 
-PROGRAMS is a directory with its `node`, `ctl`, `ledger` (from 0.3.0), `depot` (0.4.0) and `parking`
-(0.5.0). Each data directory has a snapshot and later entries, and its process was killed.
-`replies.json` has what the node replied to QUESTIONS. Commands that the release refuses are left
-out. With `parking` there is also OUT-reused.tar.xz, which is slow to unpack."""
+PROGRAMS is a directory with its `node`, `ctl`, `ledger` (from 0.3.0), `depot` (0.4.0), `parking`
+(0.5.0) and `parcels` (0.6.0). Each data directory has a snapshot and later entries, and its process
+was killed. `replies.json` has what the node replied to QUESTIONS. Commands that the release refuses
+are left out. For 0.5.0 there is also OUT-reused.tar.xz, which is slow to unpack."""
 
 import json
 import os
@@ -156,7 +156,9 @@ def record(programs: str, out: str) -> None:
             record_modes(ledger, 'actor', ('begin-actor', 'write-actor'), archive)
         if os.path.exists(parking := f'{programs}/parking'):
             record_modes(parking, 'entities', ('write',), archive)
-    if os.path.exists(parking):
+        if os.path.exists(parcels := f'{programs}/parcels'):
+            record_modes(parcels, 'parcels', ('write',), archive)
+    if os.path.exists(parking) and not os.path.exists(parcels):
         with tarfile.open(out.replace('.tar.xz', '-reused.tar.xz'), 'w:xz') as archive:
             record_reused_segment(programs, archive)
 

@@ -47,6 +47,10 @@ class Programs(Case):
         for mode in 'use', 'steps':
             self.run_mode('parking', mode, f'{self.directory}/{mode}')
 
+    def test_tasks_feeds_and_idempotency_keys_of_0_6_0(self):
+        for mode in 'use', 'world':
+            self.run_mode('parcels', mode, f'{self.directory}/{mode}')
+
 
 class StoredData(Case):
     def unpack(self, release, name):
@@ -167,6 +171,31 @@ class StoredData(Case):
         # This shard has the driver whom the lots have called.
         self.assert_snapshot_has(data / 'groups/entities-0', b'TROUPEL1', b'TROUPET1')
         self.run_mode('parking', 'open', data)
+
+    def test_a_node_of_0_6_0(self):
+        recorder = self.unpack('0.6.0', 'memory') / 'snapshots/recorder'
+        self.assertEqual(recorder.read_bytes()[:8], b'TROUPEH1')
+        self.check_release('0.6.0', b'TROUPEK3')
+
+    def test_replicated_actors_and_hosts_of_0_6_0(self):
+        for program, name, mode in (('depot', 'actor', 'open-actor'), ('depot', 'depot', 'open'),
+                                    ('ledger', 'host', 'open-host')):
+            with self.subTest(name):
+                self.run_mode(program, mode, self.unpack('0.6.0', name))
+
+    def test_outcomes_of_0_6_0(self):
+        data = self.unpack('0.6.0', 'entities')
+        self.assert_snapshot_has(data / 'groups/entities-0', b'TROUPEO1')
+        self.run_mode('parking', 'open', data)
+
+    def test_pending_work_a_feed_and_idempotency_keys_of_0_6_0(self):
+        data = self.unpack('0.6.0', 'parcels')
+        for shard in data / 'groups/entities-0', data / 'groups/entities-1':
+            # The last two are the errors of a timer or response, and of a task.
+            self.assert_snapshot_has(shard, b'TROUPEO1', b'TROUPEI1', b'on strike',
+                                     b'cannot_connect_to_node')
+            self.assertEqual((shard / 'snapshots/recorder').read_bytes()[:8], b'TROUPEH1')
+        self.run_mode('parcels', 'open', data)
 
 
 if __name__ == '__main__':

@@ -3,6 +3,6 @@
 
 namespace troupe {
 
-inline constexpr const char* version = "0.6.0";
+inline constexpr const char* version = "0.7.0";
 
 }  // namespace troupe

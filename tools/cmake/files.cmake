@@ -154,6 +154,7 @@ set(troupe_library_units
     actors/protocol/board/tracer.cc"
   "actors/protocol/context/admission_queue.cc
     actors/protocol/context/clock_watch.cc
+    actors/protocol/context/handler_holds.cc
     actors/protocol/context/wall_clock.cc"
   "actors/protocol/edge/edge.cc
     actors/protocol/edge/herald.cc
@@ -213,6 +214,7 @@ set(troupe_library_units
     actors/protocol/server/follower_sleep.cc
     actors/protocol/server/following.cc
     actors/protocol/server/founder.cc
+    actors/protocol/server/harm_tracker.cc
     actors/protocol/server/log_compactor.cc
     actors/protocol/server/log_donor.cc
     actors/protocol/server/log_relay.cc
@@ -281,11 +283,13 @@ set(troupe_library_units
     actors/replicated/entities/entity_write.cc
     actors/replicated/entities/evaluation.cc
     actors/replicated/entities/handle_description.cc
+    actors/replicated/entities/incoming_calls.cc
     actors/replicated/entities/key_router.cc
     actors/replicated/entities/keys.cc
     actors/replicated/entities/local_shard.cc
     actors/replicated/entities/outcome_encoder.cc
     actors/replicated/entities/outcome_maker.cc
+    actors/replicated/entities/set_aside_table.cc
     actors/replicated/entities/shard_draft.cc
     actors/replicated/entities/shard_feed.cc
     actors/replicated/entities/shard_machine.cc
@@ -295,7 +299,8 @@ set(troupe_library_units
     actors/replicated/entities/shard_tasks.cc
     actors/replicated/entities/state_patch.cc
     actors/replicated/entities/task_courier.cc
-    actors/replicated/entities/task_table.cc"
+    actors/replicated/entities/task_table.cc
+    actors/replicated/entities/turns.cc"
   "actors/replicated/json/from_json.cc
     actors/replicated/json/json_form.cc
     actors/replicated/json/json_parser.cc
@@ -727,6 +732,7 @@ set(troupe_headers
   "actors/protocol/board/until.h"
   "actors/protocol/context/admission_queue.h"
   "actors/protocol/context/clock_watch.h"
+  "actors/protocol/context/handler_holds.h"
   "actors/protocol/context/heartbeat_pace.h"
   "actors/protocol/context/host_load.h"
   "actors/protocol/context/node_context.h"
@@ -837,6 +843,7 @@ set(troupe_headers
   "actors/protocol/server/forward_span.h"
   "actors/protocol/server/founder.h"
   "actors/protocol/server/growing_timeout.h"
+  "actors/protocol/server/harm_tracker.h"
   "actors/protocol/server/jitter.h"
   "actors/protocol/server/log_compactor.h"
   "actors/protocol/server/log_donor.h"
@@ -911,6 +918,7 @@ set(troupe_headers
   "actors/replicated/entities/entity_write.h"
   "actors/replicated/entities/evaluation.h"
   "actors/replicated/entities/handle_description.h"
+  "actors/replicated/entities/incoming_calls.h"
   "actors/replicated/entities/key_router.h"
   "actors/replicated/entities/keys.h"
   "actors/replicated/entities/local_shard.h"
@@ -918,6 +926,7 @@ set(troupe_headers
   "actors/replicated/entities/outcome_encoder.h"
   "actors/replicated/entities/outcome_maker.h"
   "actors/replicated/entities/queue_usage.h"
+  "actors/replicated/entities/set_aside_table.h"
   "actors/replicated/entities/shard.h"
   "actors/replicated/entities/shard_draft.h"
   "actors/replicated/entities/shard_feed.h"
@@ -932,6 +941,7 @@ set(troupe_headers
   "actors/replicated/entities/task_courier.h"
   "actors/replicated/entities/task_table.h"
   "actors/replicated/entities/task_worker.h"
+  "actors/replicated/entities/turns.h"
   "actors/replicated/handler.h"
   "actors/replicated/idempotency_table.h"
   "actors/replicated/json/json.h"

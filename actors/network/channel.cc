@@ -189,14 +189,10 @@ std::string channel::objection_to(const hello& theirs) const {
 std::string channel::take_role(const hello& theirs) {
   const auto& names = options_.here->security.roles;
   if (names.empty()) return {};
-  const auto has_name = [this](const auto& name) {
-    return encryption_.on() && encryption_.peer_is(name);
-  };
-  role_ = peer_role::of(names, has_name, /*is_tool=*/!theirs.from && !theirs.is_client);
+  const auto match = [this](const auto& name) { return encryption_.match_of_peer(name); };
+  role_ = peer_role::of(names, match, /*is_tool=*/!theirs.from && !theirs.is_client);
   if (!role_) return peer_role::has_no_role;
-  return accepted_ || std::ranges::any_of(names.members, has_name)
-             ? ""
-             : "its certificate is that of no member";
+  return accepted_ || role_->is_member() ? "" : "its certificate is that of no member";
 }
 
 // Empty unless there is no room.

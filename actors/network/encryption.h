@@ -63,6 +63,9 @@ class encryption {
   bool established() const { return !session_ || session_->established(); }
   // Whether the certificate of the other side has this name.
   bool peer_is(const std::string& name) const { return session_->peer_is(name); }
+  tls_name_match match_of_peer(const std::string& name) const {
+    return session_ ? session_->match_of_peer(name) : tls_name_match::none;
+  }
 
  private:
   std::unique_ptr<tls_session> session_;

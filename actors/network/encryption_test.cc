@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/network/network_fixture.h"
 #include "actors/network/peer_link.h"
+#include "actors/network/peer_role.h"
 #include "actors/network/tls/test_certificates.h"
 
 namespace troupe {
@@ -91,6 +92,43 @@ TEST_F(encryption_test, a_certificate_must_be_for_the_address_of_the_node_that_s
   one_name.name = "troupe.internal";
   const auto other = there_.publish(0, {node_id(1), {}, one_name, where});
   EXPECT_EQ(talk(other, one_name, node_id(2)), "");
+}
+
+TEST_F(encryption_test, an_exact_name_wins_and_a_doubt_gives_the_lesser_role) {
+  auto server = issue("server", {.hosts = {"127.0.0.1", "db1.a.test", "*.a.test"}});
+  server.roles = {.members = {"db1.a.test", "db.b.test", "db.c.test", "*.d.test", "twice"},
+                  .operators = {"ann.b.test"},
+                  .clients = {"shop.a.test", "shop.d.test", "twice"}};
+  const auto port = there_.publish(0, {.security = server});
+  // A member's certificate passes check_roles, and all but a client's may ask for hash_log.
+  const auto role_of = [&](const std::vector<std::string>& names) -> std::string {
+    auto own = issue("peer", {.hosts = names});
+    const auto why = talk(port, own);
+    own.roles = server.roles;
+    const bool is_member = check_roles(own).ok();
+    if (why.empty()) return is_member ? "member" : "operator";
+    return is_member || why == peer_role::has_no_role ? "refused" : "client";
+  };
+  EXPECT_EQ(role_of({"shop.a.test", "*.a.test"}), "client");
+  EXPECT_EQ(role_of({"shop.a.test", "*.c.test"}), "client");
+  EXPECT_EQ(role_of({"db1.a.test", "*.a.test"}), "member");
+  EXPECT_EQ(role_of({"*.a.test"}), "client");
+  EXPECT_EQ(role_of({"*.b.test"}), "operator");
+  EXPECT_EQ(role_of({"*.c.test"}), "member");
+  EXPECT_EQ(role_of({"*.d.test"}), "member");
+  EXPECT_EQ(role_of({"db1.a.test", "shop.a.test"}), "client");
+  EXPECT_EQ(role_of({"twice"}), "client");
+  EXPECT_EQ(role_of({"*.e.test"}), "refused");
+}
+
+TEST_F(encryption_test, a_listed_client_is_not_taken_for_a_server_because_of_its_wildcard) {
+  auto caller = issue("caller");
+  caller.roles = {.members = {"db1.a.test"}, .clients = {"shop.a.test"}};
+  const auto port_of = [this](const std::string& name) {
+    return there_.publish(0, {.security = issue(name, {.hosts = {"127.0.0.1", name, "*.a.test"}})});
+  };
+  EXPECT_EQ(talk(port_of("db1.a.test"), caller), "");
+  EXPECT_EQ(talk(port_of("shop.a.test"), caller), "its certificate is that of no member");
 }
 
 TEST_F(encryption_test, a_node_that_was_not_meant_says_so) {

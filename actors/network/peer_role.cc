@@ -102,20 +102,27 @@ caf::message refusal_for(const caf::message& request, const std::string& why) {
 absl::Status check_roles(const security& how) {
   if (!how.tls || how.plain_too)
     return absl::InvalidArgumentError("roles need a certificate, and allow no plaintext");
-  if (std::ranges::any_of(how.roles.members,
-                          [&](const auto& name) { return how.tls->is_for(name); }))
-    return absl::OkStatus();
-  return absl::InvalidArgumentError("must have a name of this node's own certificate");
+  if (std::ranges::none_of(how.roles.members,
+                           [&](const auto& name) { return how.tls->is_for(name); }))
+    return absl::InvalidArgumentError("must have a name of this node's own certificate");
+  const auto own = peer_role::of(how.roles, std::bind_front(&tls_settings::own_match, how.tls),
+                                 /*is_tool=*/false);
+  if (own && own->is_member()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "this node's own certificate is also that of a client or an operator, and so is no "
+      "member's; give it an exact name that only the members' list has, and no exact name of the "
+      "other lists");
 }
 
-std::optional<peer_role> peer_role::of(const role_names& names,
-                                       const std::function<bool(const std::string&)>& has_name,
-                                       bool is_tool) {
-  for (const auto& [role, list] : {std::pair(access_role::member, &names.members),
-                                   std::pair(access_role::operator_role, &names.operators),
-                                   std::pair(access_role::client, &names.clients)})
-    if (const auto name = std::ranges::find_if(*list, has_name); name != list->end())
-      return peer_role(role, *name, is_tool || role == access_role::operator_role);
+std::optional<peer_role> peer_role::of(
+    const role_names& names, const std::function<tls_name_match(const std::string&)>& match,
+    bool is_tool) {
+  for (const auto how : {tls_name_match::exact, tls_name_match::wildcard})
+    for (const auto& [role, list] : {std::pair(access_role::client, &names.clients),
+                                     std::pair(access_role::operator_role, &names.operators),
+                                     std::pair(access_role::member, &names.members)})
+      if (const auto name = std::ranges::find(*list, how, match); name != list->end())
+        return peer_role(role, *name, is_tool || role == access_role::operator_role);
   return std::nullopt;
 }
 

@@ -39,10 +39,14 @@ class peer_role {
  public:
   static constexpr char has_no_role[] = "the certificate is that of no member, operator or client";
 
-  // Nothing if the certificate is in no list. A peer that `is_tool` is logged like an operator.
+  // The certificate's exact names decide, and its wildcards only if none of those is listed. If
+  // they are in several lists, it gets the least of these roles; if in none, nothing. A peer that
+  // `is_tool` is logged like an operator.
   static std::optional<peer_role> of(const role_names& names,
-                                     const std::function<bool(const std::string&)>& has_name,
+                                     const std::function<tls_name_match(const std::string&)>& match,
                                      bool is_tool);
+
+  bool is_member() const { return role_ == access_role::member; }
 
   // Returns the answer to a request that the peer may not send, and nothing for any other.
   std::optional<caf::message> refusal_of(const caf::message& request, const access_rules& rules,

@@ -27,9 +27,9 @@ absl::StatusOr<std::string> role_gate::shake_hands(const caf::actor_addr& connec
   }
   TROUPE_TRY_LET(auto answer, handshake_step(*session, bytes));
   if (!session->established()) return answer;
-  from.role =
-      peer_role::of(here_.security.roles, std::bind_front(&tls_session::peer_is, session.get()),
-                    /*is_tool=*/false);
+  from.role = peer_role::of(here_.security.roles,
+                            std::bind_front(&tls_session::match_of_peer, session.get()),
+                            /*is_tool=*/false);
   session = nullptr;
   if (!from.role) return absl::PermissionDeniedError(peer_role::has_no_role);
   return answer;

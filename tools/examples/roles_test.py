@@ -29,11 +29,12 @@ class RolesTest(unittest.TestCase):
 
     def setUp(self):
         self.port = nodes.free_ports(3)
-        self.files = certificates.make('node=127.0.0.1,db', 'alice=alice', 'web=127.0.0.1,web',
-                                       'nobody')
+        # The client's wildcard covers the members' name.
+        self.files = certificates.make('node=127.0.0.1,db.shop.test', 'alice=alice',
+                                       'web=127.0.0.1,web,*.shop.test', 'nobody')
 
     def test_a_client_only_asks_an_operator_is_logged_and_only_a_member_joins(self):
-        roles = ['--troupe.tls-members=db', '--troupe.tls-operators=alice',
+        roles = ['--troupe.tls-members=db.shop.test', '--troupe.tls-operators=alice',
                  '--troupe.tls-clients=web']
         first = self.host(0, 'node', *roles, '--troupe.expect-hosts=1')
         self.assertEqual(first.ask('add ann 5'), '5')

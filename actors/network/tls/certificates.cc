@@ -45,10 +45,15 @@ std::string date_fault(const X509* certificate) {
   return {};
 }
 
-bool has_name(X509* certificate, const std::string& name) {
-  if (certificate == nullptr || !is_host(name)) return false;
-  return ::X509_check_ip_asc(certificate, name.c_str(), 0) == 1 ||
-         ::X509_check_host(certificate, name.data(), name.size(), 0, nullptr) == 1;
+tls_name_match match_name(X509* certificate, const std::string& name) {
+  if (certificate == nullptr || !is_host(name)) return tls_name_match::none;
+  const auto has_host = [&](unsigned flags) {
+    return ::X509_check_host(certificate, name.data(), name.size(), flags, nullptr) == 1;
+  };
+  if (::X509_check_ip_asc(certificate, name.c_str(), 0) == 1 ||
+      has_host(X509_CHECK_FLAG_NO_WILDCARDS))
+    return tls_name_match::exact;
+  return has_host(0) ? tls_name_match::wildcard : tls_name_match::none;
 }
 
 }  // namespace troupe

@@ -8,6 +8,8 @@
 
 #include <openssl/ssl.h>
 
+#include "actors/network/tls/tls.h"
+
 namespace troupe {
 
 // The own certificate first, then the intermediate CAs of its file.
@@ -23,6 +25,6 @@ std::string date_fault(const X509* certificate);
 inline bool is_host(const std::string& text) { return !text.empty() && text.front() != '.'; }
 
 // As tls_session::peer_is. `certificate` may be null.
-bool has_name(X509* certificate, const std::string& name);
+tls_name_match match_name(X509* certificate, const std::string& name);
 
 }  // namespace troupe

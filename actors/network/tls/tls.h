@@ -10,6 +10,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -26,6 +27,9 @@ struct ssl_ctx_st;  // OpenSSL's SSL_CTX
 struct ssl_st;      // OpenSSL's SSL
 
 namespace troupe {
+
+// How a certificate has a name, from worst to best.
+enum class tls_name_match : uint8_t { none, wildcard, exact };
 
 // One connection, for one thread at a time. After an error a session only repeats it.
 class tls_session {
@@ -56,6 +60,7 @@ class tls_session {
   // Whether the peer's certificate is for this host: an IP address, or a DNS name, which a wildcard
   // may match. The subject counts only in a certificate without alternative names.
   bool peer_is(const std::string& host) const;
+  tls_name_match match_of_peer(const std::string& host) const;
 
  private:
   friend class tls_settings;
@@ -122,6 +127,7 @@ class tls_settings {
   std::string server_fault();
   // Whether the own certificate has this name, as in tls_session::peer_is.
   bool is_for(const std::string& name);
+  tls_name_match own_match(const std::string& name);
   // Whether a CA is trusted by both, so that each accepts peers of the other.
   bool shares_ca_with(tls_settings& other);
   // Of the certificates in use. Reads no file.

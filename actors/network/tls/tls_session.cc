@@ -139,7 +139,11 @@ void tls_session::close(std::vector<char>& wire) {
 }
 
 bool tls_session::peer_is(const std::string& host) const {
-  return established_ && has_name(::SSL_get0_peer_certificate(ssl_.get()), host);
+  return match_of_peer(host) != tls_name_match::none;
+}
+
+tls_name_match tls_session::match_of_peer(const std::string& host) const {
+  return match_name(established_ ? ::SSL_get0_peer_certificate(ssl_.get()) : nullptr, host);
 }
 
 absl::Status tls_session::shake_hands(std::string_view bytes) {

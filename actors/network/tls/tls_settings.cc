@@ -130,7 +130,11 @@ std::string tls_settings::server_fault() {
 }
 
 bool tls_settings::is_for(const std::string& name) {
-  return has_name(::SSL_CTX_get0_certificate(current().get()), name);
+  return own_match(name) != tls_name_match::none;
+}
+
+tls_name_match tls_settings::own_match(const std::string& name) {
+  return match_name(::SSL_CTX_get0_certificate(current().get()), name);
 }
 
 // Compares keys, since a renewed CA has another certificate and accepts the same signatures.

@@ -53,8 +53,7 @@ absl::Status check_end_is_own(const proto::Group& next, const host_survey& found
   return absl::OkStatus();
 }
 
-// A host without records knows only `start`, `stop` and `list`, and does not tell what an order has
-// changed.
+// A host without records knows only `start`, `stop` and `list`.
 bool has_records(const proto::HostReply& reply) {
   return wire::proven_version(reply) >= cluster_version::host_records;
 }
@@ -101,11 +100,6 @@ admin_reply group_admin::ask(node_id host, const proto::HostRequest& request) {
 // kUnavailable: it may work another time.
 absl::Status group_admin::order_once(node_id host, const proto::HostRequest& request) {
   const auto answer = ask(host, request);
-  proto::HostReply reply;
-  const bool tells = reply.ParseFromString(answer.bytes) && has_records(reply);
-  has_changed_ |= tells
-                      ? reply.changed()
-                      : answer.code == raft_errc::none || answer.code == raft_errc::outcome_unknown;
   if (answer.code == raft_errc::none) return absl::OkStatus();
   return may_retry(answer.code) ? absl::UnavailableError(last_failure_)
                                 : absl::FailedPreconditionError(last_failure_);
@@ -386,7 +380,6 @@ absl::StatusOr<replica_info> group_admin::change(const std::string& name, node_i
     const auto reply = call_(host, known_.at(host), *std::move(next.order));
     if (reply.code != raft_errc::none) last_failure_ = failure_at(host, reply);
     if (!may_retry(reply.code)) return absl::FailedPreconditionError(last_failure_);
-    has_changed_ = true;
   } while (pause());
   return absl::UnavailableError(
       absl::StrCat("the members were not changed in time; ", last_failure_));

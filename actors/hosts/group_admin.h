@@ -48,8 +48,6 @@ class group_admin {
   // All groups. kUnavailable if no host answers.
   absl::StatusOr<host_survey> look_for_all();
   const host_addresses& known() const { return known_; }
-  // Whether a step may have changed something, also of an operation that then failed.
-  bool has_changed() const { return has_changed_; }
 
  private:
   friend class group_wishes;
@@ -94,7 +92,6 @@ class group_admin {
   const instant begun_ = threads_->now();
   instant deadline_;
   std::string last_failure_;
-  bool has_changed_ = false;
 };
 
 }  // namespace troupe

@@ -98,10 +98,7 @@ absl::Status group_wishes::remove(const std::string& name) {
   wish.set_name(name);
   wish.set_is_removed(true);
   TROUPE_TRY(record(wish));
-  if (wish.generation() == 0) {
-    admin_.has_changed_ = false;  // at most a wish to create it has ended
-    return absl::NotFoundError("there is no group " + name);
-  }
+  if (wish.generation() == 0) return absl::NotFoundError("there is no group " + name);
   return await(name, [&](const host_survey& now) {
     return std::ranges::all_of(admin_.known(), [&](const auto& host) {
       const auto* r = now.at(host.first);

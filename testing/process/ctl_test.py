@@ -1,6 +1,7 @@
 """What tools/ctl prints when it talks to real nodes, and its exit codes."""
 
 import json
+import os
 import signal
 import socket
 import subprocess
@@ -120,6 +121,22 @@ class CtlTest(unittest.TestCase):
             told = json.load(top.stdout)
         self.assertEqual({each['name'] for each in told['commands']}, {'get', 'incrby'})
         self.assertEqual(told['keys'], [{'name': 'visits', 'count': told['counted']}])
+
+    def test_a_value_is_exact_for_a_script_and_escaped_on_a_terminal(self):
+        node = nodes.one_node(self).start()
+        value = b'\x1b[2J\xc2\x9b\xff'
+        node.call('SET', 'k', value)
+        at = f'--node=127.0.0.1:{node.raft_port}'
+        self.assertEqual(ctl.pipe(at, 'get', 'k').stdout, value + b'\n')
+        self.assertEqual(self.ctl(node.raft_port, '--json', 'get', 'k'),
+                         '{"result":"\\u001b[2J\\u009b\ufffd","result_base64":"G1sySsKb/w=="}\n')
+        screen, terminal = os.openpty()
+        self.addCleanup(os.close, screen)
+        self.addCleanup(os.close, terminal)
+        subprocess.run([nodes.CTL, at, 'get', 'k'], stdout=terminal, timeout=30, check=True)
+        with open(screen, 'rb', closefd=False) as shown:
+            self.assertEqual(shown.readline().strip(), rb'\x1b[2J\u009b\xff')
+        self.assertIn(rb"'\x1b[2J\u009b\xff' is not a command", ctl.pipe(value).stderr)
 
     def test_an_answer_that_cannot_be_printed_is_no_success(self):
         node = nodes.one_node(self).start()

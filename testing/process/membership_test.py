@@ -1,5 +1,6 @@
 """The membership of a cluster changes while it serves: nodes join, leave, move and are replaced."""
 
+import concurrent.futures
 import time
 import unittest
 
@@ -224,6 +225,14 @@ class ChangeTest(unittest.TestCase):
         self.assertEqual(voters(leader), 'majority(1,2,3)')
         # The node stays a learner, and other changes are possible.
         ctl.do(leader, 'remove', '7')
+        # Any other failure after a first step is no refusal.
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            aborted = pool.submit(ctl.run, leader.raft_port, 'promote', f'8={at}', timeout=50)
+            nodes.await_until('the learner', lambda: at in ctl.do(leader, 'members'), 40)
+            ctl.do(leader, 'abort-change')
+        code, _, said = aborted.result()
+        self.assertEqual(code, ctl.UNKNOWN, said)
+        self.assertIn('a part of the command', said)
 
     def test_a_change_of_what_was_seen_and_of_nothing_else(self):
         leader = nodes.await_leader(self.nodes)

@@ -145,7 +145,8 @@ set(troupe_library_units
     actors/operations/service/stop_signals.cc"
   "actors/operations/start/member.cc
     actors/operations/start/restore.cc"
-  "actors/operations/status/status_json.cc"
+  "actors/operations/status/json_text.cc
+    actors/operations/status/status_json.cc"
   "actors/protocol/board/disk_watch.cc
     actors/protocol/board/health.cc
     actors/protocol/board/metrics.cc
@@ -517,8 +518,9 @@ set(troupe_ctl_units
   "tools/ctl/backup/backup_source.cc
     tools/ctl/common/progress.cc
     tools/ctl/offline/volume.cc"
+  "tools/ctl/common/changes.cc
+    tools/ctl/common/remote_node.cc"
   "tools/ctl/common/member_words.cc"
-  "tools/ctl/common/remote_node.cc"
   "tools/ctl/offline/recovery.cc"
   "tools/ctl/report/cluster_history.cc
     tools/ctl/report/cluster_text.cc
@@ -533,6 +535,7 @@ set(troupe_ctl_units
     tools/flags/settings_file.cc
     tools/flags/values.cc"
   "tools/flags/network_flag.cc"
+  "tools/flags/printable.cc"
   "tools/flags/tls_flags.cc"
   "tools/kv/format/entry.cc"
   "tools/resp/writer.cc

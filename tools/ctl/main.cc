@@ -186,8 +186,6 @@ absl::StatusOr<command> read_command(words line) {
   return *c;
 }
 
-exit_code conclude(const command_result& end) { return end.ok() ? *end : say_why(end.status()); }
-
 // Before a node is asked, any id will do in place of an address.
 absl::Status check_arguments(const command& given, std::vector<std::string> line) {
   for (const auto i : addresses_for_ids(line, given)) line[i] = absl::StrCat(UINT32_MAX - i);

@@ -277,5 +277,26 @@ class AccountsTest(unittest.TestCase):
         self.assertIn('types: account', ctl.run(self.port, 'entity', 'cart', 'ann', timeout=30)[2])
 
 
+class CtlTest(unittest.TestCase):
+
+    def test_keys_are_exact_and_harmless_and_a_write_without_effect_is_a_refusal(self):
+        port = nodes.free_ports()
+        host = programs.Member(self, 'tools/examples/accounts', 1, port,
+                               f'--troupe.address=127.0.0.1:{port}').start()
+        key = 'ann\x1b\x7f\x9b\u202e'
+        self.assertEqual(host.ask(f'add {key} 5'), '5')
+        for words in (['entities', 'list'], ['entities', 'export', '-'],
+                      ['entity', 'account', key]):
+            out = ctl.do(host, *words)
+            self.assertEqual(json.loads(out)['key'], key)
+            self.assertIn(r'ann\u001b\u007f\u009b\u202e', out)
+        for words, code in ((['fail-task', 'none'], ctl.REFUSED),
+                            (['--group=entities-0', 'fail-calls', 'none'], ctl.REFUSED),
+                            (['remove-group', 'none'], ctl.REFUSED),
+                            (['drain', '9'], ctl.USAGE), (['undrain', '9'], ctl.USAGE)):
+            got, _, said = ctl.run(port, *words, timeout=30)
+            self.assertEqual(got, code, (words, said))
+
+
 if __name__ == '__main__':
     unittest.main()

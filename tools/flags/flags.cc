@@ -18,6 +18,7 @@
 #include "absl/time/time.h"
 #include "actors/protocol/messages/version.h"
 #include "tools/flags/path.h"
+#include "tools/flags/printable.h"
 #include "tools/flags/settings_file.h"
 #include "tools/flags/values.h"
 
@@ -283,13 +284,7 @@ std::string as_given(const std::string& error) {
 }
 
 void print_mistake(const std::string& program, const std::string& why) {
-  std::string line;
-  for (const char c : why)
-    if (absl::ascii_iscntrl(static_cast<unsigned char>(c)))
-      absl::StrAppend(&line, "\\x", absl::Hex(static_cast<unsigned char>(c), absl::kZeroPad2));
-    else
-      line.push_back(c);
-  std::fprintf(stderr, "%s: %s\n", program.c_str(), line.c_str());
+  std::fprintf(stderr, "%s: %s\n", program.c_str(), printable_line(why).c_str());
 }
 
 }  // namespace troupe::tools

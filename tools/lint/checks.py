@@ -126,6 +126,14 @@ def tests_never_sleep(path: str, text: str) -> Problems:
                             'tests never sleep: use virtual time, or wait for the event itself')
 
 
+def ctl_escapes_its_output(path: str, text: str) -> Problems:
+    writers = ('common/command.cc', 'common/progress.cc', 'backup/backup.cc')
+    if is_cpp(path) and path.startswith('tools/ctl/') and not path.endswith(writers):
+        yield from _matches(r'\b(?:cout|cerr|clog|f?printf|f?puts|fwrite|F?PrintF)\b',
+                            cpp_text.code_only(text),
+                            'ctl prints through common/command.h, which escapes control codes')
+
+
 def nothing_left_over(path: str, text: str) -> Problems:
     if is_code(path):
         yield from _matches(_LEFTOVER, text, 'finish it, or write it down as a decision')
@@ -138,7 +146,7 @@ def no_host_paths(path: str, text: str) -> Problems:
 
 FILE_CHECKS = [
     function_length, core_is_pure, then_has_error_handler, tests_never_sleep,
-    nothing_left_over, no_host_paths
+    ctl_escapes_its_output, nothing_left_over, no_host_paths
 ]
 HINTS = [long_file, class_members]
 

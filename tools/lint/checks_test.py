@@ -109,6 +109,13 @@ class ChecksTest(unittest.TestCase):
             self.accepts(check, 'a/b.cc', bad)
         self.accepts(check, 'a/b_test.cc', '// no sleep(1) here\n')
 
+    def test_ctl_escapes_its_output(self):
+        check = checks.ctl_escapes_its_output
+        for bad in ('std::cerr << key;', 'std::fprintf(stderr, "%s", key);'):
+            self.refuses(check, 'tools/ctl/keys/a.cc', bad)
+            self.accepts(check, 'tools/ctl/common/command.cc', bad)
+        self.accepts(check, 'tools/ctl/keys/a.cc', 'print(key);')
+
     def test_nothing_left_over(self):
         check = checks.nothing_left_over
         for word in ('TO' + 'DO', 'FIX' + 'ME', 'XX' + 'X'):

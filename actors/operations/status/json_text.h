@@ -8,9 +8,7 @@
 namespace troupe {
 
 // Paths, keys and values may be any bytes, and JSON takes text only: what is no UTF-8 becomes
-// U+FFFD.
-inline std::string json_text(const nlohmann::json& j) {
-  return j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
+// U+FFFD. Such a member NAME of an object gets a sibling NAME_base64 with the exact bytes.
+std::string json_text(nlohmann::json j);
 
 }  // namespace troupe

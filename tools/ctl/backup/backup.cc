@@ -78,6 +78,7 @@ class state_in_stream final : public snapshot_source {
 
 absl::Status rename_durably(storage::env& files, const std::string& from, const std::string& to) {
   TROUPE_TRY(files.rename(from, to));
+  note_step(/*may_have_changed=*/true);
   const auto dir = std::filesystem::path(to).parent_path().string();
   return files.sync_dir(dir.empty() ? "." : dir);
 }

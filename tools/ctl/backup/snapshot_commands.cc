@@ -1,6 +1,5 @@
 // Commands that make and copy snapshots, and purge the log.
 #include <filesystem>
-#include <iostream>
 #include <thread>
 #include <utility>
 #include <variant>
@@ -107,7 +106,7 @@ void report_backup(const choices& chosen, const std::string& file, log_index las
                         : absl::StrCat(piped ? "the backup" : file, " has the state up to entry ",
                                        last.value, ", ", size, " bytes\n");
   if (piped)
-    std::cerr << text;
+    print_note(text);
   else
     print(text);
 }

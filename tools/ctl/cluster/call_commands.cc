@@ -47,7 +47,9 @@ command_result write_to_actor(session& s, const own_entry& request, const char* 
   if (answer->results.empty())
     return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
   const auto result = *answer->results.begin();
-  if (const auto count = value_in_result<uint64_t>(result)) return on_count(*count);
+  const auto count = value_in_result<uint64_t>(result);
+  if (count.value_or(0) == 0) discount_last_step();
+  if (count) return on_count(*count);
   return say(refused, result.empty() ? if_unknown : to_text(error_in(result)));
 }
 

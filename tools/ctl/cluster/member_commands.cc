@@ -1,7 +1,6 @@
 // Commands that change the membership.
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <thread>
 
 #include "absl/strings/numbers.h"
@@ -73,8 +72,7 @@ exit_code await_caught_up(session& s, node_id id) {
       const auto at = std::ranges::find(leader->replication, id, &status::peer::id);
       const auto* p = at == leader->replication.end() ? nullptr : &*at;
       if (p != nullptr && p->matched >= goal) return done;
-      if (const auto now = progress_text(p, id, goal); now != said)
-        std::fprintf(stderr, "%s\n", (said = now).c_str());
+      if (const auto now = progress_text(p, id, goal); now != said) print_note((said = now) + "\n");
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }

@@ -6,11 +6,12 @@
 #include <future>
 #include <thread>
 
-#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "absl/time/clock.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/report/cluster_history.h"
+#include "tools/flags/printable.h"
 
 namespace troupe::tools {
 namespace {
@@ -76,13 +77,7 @@ class watcher {
 
 // On a terminal, the text takes the place of the last one. What others wrote controls nothing.
 std::string on_terminal(const std::string& text) {
-  std::string out = "\x1b[H";
-  for (const char c : text)
-    if (c == '\n')
-      out += "\x1b[K\n";
-    else
-      out += absl::ascii_iscntrl(static_cast<unsigned char>(c)) ? '?' : c;
-  return out + "\x1b[J";
+  return "\x1b[H" + absl::StrReplaceAll(printable_lines(text), {{"\n", "\x1b[K\n"}}) + "\x1b[J";
 }
 
 }  // namespace
@@ -99,7 +94,10 @@ exit_code watch(session& s) {
     const auto seen = members.look();
     history.add(seen, absl::FormatTime("%H:%M:%S", absl::Now(), absl::LocalTimeZone()));
     const auto text = s.chosen.json ? cluster_json(seen) : cluster_text(seen, history.past());
-    print(terminal && !s.chosen.json ? on_terminal(text) : text + "\n");
+    if (terminal && !s.chosen.json)
+      print_raw(on_terminal(text));
+    else
+      print(text + "\n");
     std::this_thread::sleep_until(next);
   }
   return done;

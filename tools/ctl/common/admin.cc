@@ -107,6 +107,7 @@ exit_code explain(session& s, const std::optional<admin_reply>& reply) {
     case raft_errc::busy:
       return say(refused, with_advice(reply->why, "try again"));
     case raft_errc::not_ready:
+      discount_last_step();  // every release has exited with 1 here, and kept the added learners
       return say(refused, why_not_ready(*reply));
     case raft_errc::precondition_failed:
       return say(refused,

@@ -6,11 +6,12 @@
 #include <cstring>
 
 #include "tools/flags/flags.h"
+#include "tools/flags/printable.h"
 
 namespace troupe::tools {
 
 exit_code say(exit_code code, absl::string_view why) {
-  std::fprintf(stderr, "ctl: %.*s\n", static_cast<int>(why.size()), why.data());
+  print_mistake("ctl", std::string(why));
   return code;
 }
 
@@ -18,9 +19,22 @@ exit_code say_why(const absl::Status& why) {
   return say(absl::IsInvalidArgument(why) ? usage : refused, as_given(std::string(why.message())));
 }
 
+exit_code conclude(const command_result& end) {
+  const auto code = end.ok() ? *end : say_why(end.status());
+  if ((code != refused && code != usage) || !may_have_changed_anything()) return code;
+  return say(unknown, "a part of the command, or an earlier attempt, may have taken effect");
+}
+
+void print(absl::string_view text) { print_raw(printable_lines({text.data(), text.size()})); }
+
+void print_note(absl::string_view text) {
+  std::fputs(printable_lines({text.data(), text.size()}).c_str(), stderr);
+}
+
 // A reader that has seen enough, as `head`, is no failure.
-void print(absl::string_view text) {
-  if (std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0)
+void print_raw(absl::string_view bytes) {
+  if (std::fwrite(bytes.data(), 1, bytes.size(), stdout) == bytes.size() &&
+      std::fflush(stdout) == 0)
     return;
   if (errno != EPIPE)
     std::_Exit(say(unknown, std::string("cannot print: ") + std::strerror(errno)));

@@ -96,9 +96,18 @@ command_result trace_requests(words args, const choices& chosen);
 exit_code say(exit_code code, absl::string_view why);
 // The same for an error: `usage` after kInvalidArgument, otherwise `refused`.
 exit_code say_why(const absl::Status& why);
-// Prints `text` to stdout as it is.
+// The exit code of ctl. `refused` and `usage` promise that nothing has changed, so after a step
+// that may have changed something (changes.h), they become `unknown`.
+exit_code conclude(const command_result& end);
+
+// Prints `text` to stdout. Like all functions here but print_raw, it escapes what could control a
+// terminal (tools/flags/printable.h).
 void print(absl::string_view text);
-// The same, but with --json a line with `fields` instead. Returns `done`.
+// The same for stderr.
+void print_note(absl::string_view text);
+// Prints to stdout without escapes.
+void print_raw(absl::string_view bytes);
+// As print, but with --json a line with `fields` instead. Returns `done`.
 exit_code print_result(const choices& chosen, const nlohmann::json& fields,
                        const std::string& text);
 // For a result that is text or JSON already.

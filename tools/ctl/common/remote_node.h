@@ -13,6 +13,7 @@
 #include "actors/protocol/messages/addressing.h"
 #include "actors/protocol/messages/interfaces.h"
 #include "caf/scoped_actor.hpp"
+#include "tools/ctl/common/changes.h"
 
 namespace troupe::tools {
 
@@ -63,14 +64,16 @@ class remote_node {
     std::optional<Reply> answer;
     if (!m.group) m.group = group_;
     if constexpr (names_cluster_map<Request>) m.directory_id = directory_id_;
-    self->request(node_, patience, std::move(m))
+    bool is_refused = false;
+    self->request(node_, patience, m)
         .receive([&](Reply& reply) { answer = std::move(reply); },
                  [&](const caf::error& e) {
+                   const auto code = code_of(e, raft_errc::none);
+                   is_refused = code == raft_errc::invalid || code == raft_errc::not_allowed;
                    if constexpr (requires { answer->code; })
-                     if (const auto code = code_of(e, raft_errc::none);
-                         code == raft_errc::invalid || code == raft_errc::not_allowed)
-                       answer.emplace().code = code;
+                     if (is_refused) answer.emplace().code = code;
                  });
+    note_step(!is_refused && may_have_changed(m, answer));
     return answer;
   }
 

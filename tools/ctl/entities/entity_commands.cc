@@ -141,6 +141,7 @@ command_result fail_task(const std::string& id, shard_set& shards, const choices
     const auto found = shards.ask<uint64_t>(shard, {own_request::fail_task{}, id});
     if (found.value_or(0) != 0)
       return print_result(chosen, {{"failed", 1}}, "the task has got an error as its response\n");
+    if (found.ok()) discount_last_step();
     unasked.Update(found.status());
   }
   TROUPE_TRY(unasked);

@@ -78,6 +78,7 @@ absl::StatusOr<std::string> shard_set::result_of(size_t shard, const own_entry& 
       if (i > 0) has_waited_ = false;  // that outage is over
       // These are the answers of an older release to an unknown command and query.
       const bool is_unknown = result.empty() || result == error_result({});
+      if (!result.starts_with(value_follows)) discount_last_step();
       if (is_unknown || result.starts_with(value_follows)) return result;
       return absl::FailedPreconditionError(for_terminal(compat::to_plain(error_in(result)).text));
     }

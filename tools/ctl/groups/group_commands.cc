@@ -68,8 +68,7 @@ absl::StatusOr<action> changing(const std::string& group,
   return [group, steps = std::move(steps)](session& s) -> command_result {
     TROUPE_TRY_LET(const auto reply, list_at(s.node, group, s.chosen.patience));
     group_admin admin(caller_by(s.node), hosts_in(reply), s.chosen.patience);
-    const auto status = steps({admin, s.node.is_managed()}, hosts_in(reply));
-    return report_change(s, status, admin.has_changed());
+    return report_change(s, steps({admin, s.node.is_managed()}, hosts_in(reply)));
   };
 }
 
@@ -103,7 +102,9 @@ absl::Status check_is_not_permanent(session& s, const std::string& group) {
 absl::StatusOr<action> remove_group(words w) {
   TROUPE_TRY_LET(const auto remove,
                  changing(w[0], [group = w[0]](group_wishes admin, const host_addresses&) {
-                   return admin.remove(group);
+                   auto status = admin.remove(group);
+                   if (absl::IsNotFound(status)) discount_last_step();  // the wish to remove it
+                   return status;
                  }));
   return [remove, group = w[0]](session& s) -> command_result {
     if (!s.chosen.yes) TROUPE_TRY(check_is_not_permanent(s, group));
@@ -178,11 +179,9 @@ absl::StatusOr<host_addresses> hosts_known_to(remote_node& host, duration timeou
   return hosts_in(reply);
 }
 
-exit_code report_change(const session& s, const absl::Status& status, bool has_changed) {
+exit_code report_change(const session& s, const absl::Status& status) {
   if (absl::IsUnavailable(status))
     return say(unknown, absl::StrCat(status.message(), "; repeat the command to finish it"));
-  if (!status.ok() && has_changed)
-    return say(unknown, absl::StrCat(status.message(), "; a part of the command is done"));
   if (!status.ok()) return say_why(status);
   return print_result(s.chosen, {{"ok", true}}, "OK\n");
 }

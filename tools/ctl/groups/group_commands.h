@@ -17,8 +17,8 @@ absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& g
 // Reaches hosts as `first` was reached, which must outlive the result.
 group_admin::caller caller_by(const remote_node& first);
 absl::StatusOr<host_addresses> hosts_known_to(remote_node& host, duration timeout);
-// Prints how a change has ended. `refused` promises that nothing has changed.
-exit_code report_change(const session& s, const absl::Status& status, bool has_changed);
+// Prints how a change has ended.
+exit_code report_change(const session& s, const absl::Status& status);
 
 // The node that a command of another kind is for: `asked` itself, or with a `group`, a host that
 // has a replica of it.

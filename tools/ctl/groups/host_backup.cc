@@ -173,6 +173,7 @@ command_result back_up_hosts(session& s, const std::string& dir) {
   TROUPE_TRY_LET(const auto found, survey_hosts(s));
   const auto files = storage::make_posix_env();
   TROUPE_TRY(files->create_dirs(dir));
+  note_step(/*may_have_changed=*/true);
   TROUPE_TRY_LET(const auto to,
                  files->open(dir + unfinished_list_file, storage::open_mode::create));
   const auto list = group_saver(s, found, dir).save_all();

@@ -1,5 +1,4 @@
 // `check` for all groups of the hosts.
-#include <iostream>
 #include <map>
 #include <utility>
 
@@ -22,7 +21,7 @@ check_result::level check_group(session& s, const all_groups& found, const std::
   const auto compared = compare_states(*of_group);
   const auto* result = std::get_if<check_result>(&compared);
   if (result == nullptr) return check_result::level::incomplete;
-  if (result->is != check_result::level::equal) std::cerr << result->shown.text;
+  if (result->is != check_result::level::equal) print_note(result->shown.text);
   return result->is;
 }
 

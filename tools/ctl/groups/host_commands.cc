@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <iostream>
 #include <map>
 #include <optional>
 #include <utility>
@@ -101,16 +100,12 @@ class mover {
     return absl::FailedPreconditionError(absl::StrCat(failed, " of ", number, " groups failed"));
   }
 
-  exit_code finish(const absl::Status& status) {
-    return report_change(session_, status, has_changed_);
-  }
+  exit_code finish(const absl::Status& status) { return report_change(session_, status); }
 
  private:
   absl::Status with_admin(const std::function<absl::Status(group_admin&)>& steps) {
     group_admin admin(call_, found_.known, session_.chosen.patience);
-    auto status = steps(admin);
-    has_changed_ |= admin.has_changed();
-    return status;
+    return steps(admin);
   }
 
   absl::Status carry_out(size_t number, const std::string& name, const move_plan& plan) {
@@ -127,7 +122,6 @@ class mover {
   const group_admin::caller call_;
   all_groups found_;
   host_addresses named_;
-  bool has_changed_ = false;
 };
 
 // `target` has the word for the host that gets replicas, if there is one. That host must answer.
@@ -263,9 +257,7 @@ absl::StatusOr<action> drain_host(words w) {
   TROUPE_TRY_LET(const auto by_hand, drain_by_hand(from));
   return [from, by_hand](session& s) -> command_result {
     TROUPE_TRY(hosts_known_to(s.node, s.chosen.patience).status());
-    return s.node.is_managed()
-               ? report_change(s, drain_managed_host(s, from), /*has_changed=*/false)
-               : by_hand(s);
+    return s.node.is_managed() ? report_change(s, drain_managed_host(s, from)) : by_hand(s);
   };
 }
 
@@ -294,8 +286,8 @@ absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& furthe
 }
 
 void show_step(size_t number, size_t count, const std::string& group, const std::string& what) {
-  std::cerr << absl::StrCat("[", number, "/", count, "] ", absl::CHexEscape(group), ": ",
-                            absl::Utf8SafeCHexEscape(what), "\n");
+  print_note(absl::StrCat("[", number, "/", count, "] ", absl::CHexEscape(group), ": ",
+                          absl::Utf8SafeCHexEscape(what), "\n"));
 }
 
 std::span<const command> host_commands() {

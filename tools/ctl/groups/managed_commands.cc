@@ -1,7 +1,6 @@
 #include "tools/ctl/groups/managed_commands.h"
 
 #include <algorithm>
-#include <iostream>
 #include <string>
 #include <thread>
 
@@ -84,7 +83,10 @@ absl::StatusOr<proto::ClusterMap> change_cluster_map(session& s,
   return absl::UnavailableError(absl::StrCat("the group ", system_group, " takes no write"));
 }
 
-absl::Status unknown_host(node_id host) {
+// `cluster_map` is the result of a command, which has no effect for an unknown host.
+absl::Status check_had_host(const proto::ClusterMap& cluster_map, node_id host) {
+  if (host.value <= cluster_map.last_id()) return absl::OkStatus();
+  discount_last_step();
   return absl::InvalidArgumentError(absl::StrCat("host ", host.value, " is not known"));
 }
 
@@ -92,16 +94,15 @@ template <bool Pauses>
 command_result set_paused(session& s) {
   proto::ClusterMapCommand command;
   command.set_pause(Pauses);
-  return report_change(s, change_cluster_map(s, command).status(), /*has_changed=*/false);
+  return report_change(s, change_cluster_map(s, command).status());
 }
 
 exit_code undrain(session& s, node_id host) {
   proto::ClusterMapCommand command;
   command.set_undrain(host.value);
   const auto cluster_map = change_cluster_map(s, command);
-  const bool is_unknown = cluster_map.ok() && host.value > cluster_map->last_id();
-  return report_change(s, is_unknown ? unknown_host(host) : cluster_map.status(),
-                       /*has_changed=*/false);
+  return report_change(
+      s, cluster_map.ok() ? check_had_host(*cluster_map, host) : cluster_map.status());
 }
 
 // The timeout counts from the last progress, and not while one of the host's replicas moves.
@@ -120,12 +121,12 @@ absl::Status await_empty(session& s, node_id host, uint64_t version) {
       const bool is_moving =
           std::chrono::milliseconds(last.age_ms()) < timeout &&
           std::ranges::count(last.running(), host.value, &proto::Announcement::Move::from) != 0;
-      if (now < left) std::cerr << absl::StrCat("host ", host.value, " has ", now, " replicas\n");
+      if (now < left) print_note(absl::StrCat("host ", host.value, " has ", now, " replicas\n"));
       if (now < left || is_moving) deadline = steady_clock::now() + timeout;
       left = std::min(left, now);
     }
     if (steady_clock::now() < deadline) continue;
-    std::cerr << text_of_moves(last);
+    print_note(text_of_moves(last));
     return absl::UnavailableError(
         absl::StrCat("the host is not empty yet; the drain goes on ",
                      last.cluster_map().paused() ? "after `resume-moves`" : "when it can",
@@ -139,7 +140,7 @@ absl::Status drain_managed_host(session& s, node_id host) {
   proto::ClusterMapCommand command;
   command.set_drain(host.value);
   TROUPE_TRY_LET(const auto cluster_map, change_cluster_map(s, command));
-  if (host.value > cluster_map.last_id()) return unknown_host(host);
+  TROUPE_TRY(check_had_host(cluster_map, host));
   return await_empty(s, host, cluster_map.version());
 }
 

@@ -32,6 +32,7 @@ absl::Status bulk_writer::open() {
   kv::encode(kv::op::open_session, 0, {}, entry);
   TROUPE_TRY_LET(const auto reply, reply_to(entry));
   const auto given = parse_result(reply);
+  discount_last_step();  // a session is no data
   if (given.what != result::kind::text) return absl::UnknownError(given.text);
   id_ = given.text;
   return absl::OkStatus();

@@ -1,4 +1,6 @@
 // Commands that read and write the data.
+#include <unistd.h>
+
 #include <chrono>
 #include <random>
 #include <thread>
@@ -43,8 +45,17 @@ exit_code print_outcome(session& s, const outcome& o) {
   if (o.code != raft_errc::none) return explain_code(s, o.code);
   if (o.results.size() != 1) return say(unknown, "the answer cannot be read");
   const auto r = parse_result(*o.results.begin());
-  if (r.what == result::kind::error) return say(refused, r.text);
-  print((s.chosen.json ? result_json(r) : result_text(r)) + "\n");
+  if (r.what == result::kind::error) {
+    // Another machine's reply cannot be read, and does not say what the command has done there.
+    if ((*o.results.begin()).starts_with('-')) discount_last_step();
+    return say(refused, r.text);
+  }
+  if (s.chosen.json)
+    print(result_json(r) + "\n");
+  else if (::isatty(STDOUT_FILENO) != 0)
+    print(result_text(r) + "\n");
+  else  // a script gets the value itself
+    print_raw(result_text(r) + "\n");
   return done;
 }
 

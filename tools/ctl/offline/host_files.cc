@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iostream>
 #include <memory>
 #include <vector>
 
@@ -83,6 +82,7 @@ absl::Status begin_restore(storage::env& files, const std::string& dir) {
                  storage::has_file(files, dir, storage::restoring_marker));
   std::error_code error;
   if (is_unfinished && !is_host_dir(dir)) {
+    note_step(/*may_have_changed=*/true);
     std::filesystem::remove_all(absl::StrCat(dir, "/", staging_dir), error);
     for (const auto* part : host_parts)
       if (!error) std::filesystem::remove_all(absl::StrCat(dir, "/", part), error);
@@ -95,6 +95,7 @@ absl::Status begin_restore(storage::env& files, const std::string& dir) {
     return absl::FailedPreconditionError(dir + ": it is not empty");
   const auto marker = absl::StrCat(dir, "/", storage::restoring_marker);
   TROUPE_TRY(files.open(marker, storage::open_mode::create).status());
+  note_step(/*may_have_changed=*/true);
   return files.sync_dir(dir);
 }
 
@@ -231,10 +232,11 @@ command_result recover_host(const std::string& dir, const std::string& address,
   TROUPE_TRY_LET(const auto id, storage::read_host_id(*files, dir));
   TROUPE_TRY_LET(auto groups, read_live_groups(*files, dir));
   std::erase_if(groups, [](const auto& g) { return g.name() == system_group; });
-  std::cerr << "This makes host " << id.value << " the only member of its " << groups.size()
-            << " groups.\n- Writes that it lacks are lost, acknowledged or not.\n"
-               "- No other host may ever run with its old data again. But if this directory is a "
-               "copy, the original cluster may go on.\n";
+  print_note(absl::StrCat(
+      "This makes host ", id.value, " the only member of its ", groups.size(),
+      " groups.\n- Writes that it lacks are lost, acknowledged or not.\n"
+      "- No other host may ever run with its old data again. But if this directory is a "
+      "copy, the original cluster may go on.\n"));
   if (!chosen.yes && !confirmed(id)) return say(refused, "nothing was changed; --yes does not ask");
   std::vector<proto::Group> recovered;
   bool has_changed = false;

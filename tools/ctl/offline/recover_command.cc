@@ -98,7 +98,7 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
   const auto found = read_history(**log, snapshots->get());
   if (!found.ok()) return refuse(found.status());
   if (chosen.quiet && is_recovered(files, dir, *found, address)) return done;
-  if (!chosen.quiet) std::cerr << explanation(*found, dir) << (*snapshots ? "" : without_snapshots);
+  if (!chosen.quiet) print_note(explanation(*found, dir) + (*snapshots ? "" : without_snapshots));
   if (!chosen.yes && !confirmed(found->node)) return say(refused, "nothing was changed");
   const auto seed_end =
       *snapshots ? index_for_new_cluster(found->last.index, chosen.after_index, absl::Now())
@@ -118,7 +118,7 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
 }  // namespace
 
 bool confirmed(node_id node) {
-  std::cerr << "type " << node.value << " to go on: " << std::flush;
+  print_note(absl::StrCat("type ", node.value, " to go on: "));
   std::string typed;
   std::getline(std::cin, typed);
   return absl::StripAsciiWhitespace(typed) == absl::StrCat(node.value);

@@ -10,6 +10,7 @@
 #include "actors/protocol/board/metrics.h"
 #include "proto/text_of.h"
 #include "tools/ctl/report/report.h"
+#include "tools/flags/printable.h"
 
 namespace troupe::tools {
 namespace {
@@ -131,7 +132,8 @@ std::string troubles_text(const cluster_look& c) {
     if (node->disk.quarantined) all.push_back("is repairing corrupt data");
     if (node->disk.full) all.push_back("refuses writes: the disk is full");
     if (!node->state_lost.empty()) all.push_back("has no state: " + node->state_lost);
-    if (!node->machine.halted.empty()) all.push_back("has halted: " + node->machine.halted);
+    if (!node->machine.halted.empty())
+      all.push_back("has halted: " + printable_line(node->machine.halted));
     for (const auto& text : all) absl::StrAppend(&out, "node ", id.value, " ", text, "\n");
   }
   return out;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/operations/status/json_text.h"
 #include "actors/protocol/board/health.h"
+#include "tools/flags/printable.h"
 
 namespace troupe::tools {
 namespace {
@@ -97,11 +98,12 @@ health assess(const survey& s) {
   return h;
 }
 
-// A failure may quote what a machine threw, which must not control a terminal.
+// A failure may quote what a machine threw, which must not add lines.
 std::string health_text(const health& h) {
-  auto text = absl::StrCat(level_name(h.is), ": ", h.summary, "\n");
+  auto text = absl::StrCat(level_name(h.is), ": ", printable_line(h.summary), "\n");
   for (const auto& [id, problem] : h.problems)
-    absl::StrAppend(&text, h.groups ? "host " : "node ", id.value, " ", problem, "\n");
+    absl::StrAppend(&text, h.groups ? "host " : "node ", id.value, " ", printable_line(problem),
+                    "\n");
   if (h.groups)
     for (const auto& [name, problem] : *h.groups)
       absl::StrAppend(&text, "group ", absl::CHexEscape(absl::StrCat(name, " ", problem)), "\n");

@@ -35,11 +35,11 @@ TEST_F(health_test, a_member_with_another_log_or_a_halted_machine_is_named) {
   found_.view.membership_at = {{term(2), node_id(1)}, log_index(5)};
   answer(1).membership_at = found_.view.membership_at;
   answer(2).membership_at = {{term(1), node_id(2)}, log_index(4)};
-  answer(3).machine.halted = "why";
+  answer(3).machine.halted = "why\nhealthy";
   EXPECT_EQ(text(),
             "degraded: node 1 leads, 1 of 3 members are up to date\n"
             "node 2 has another log than the leader\n"
-            "node 3 has halted: why\n");
+            "node 3 has halted: why\\x0ahealthy\n");
 }
 
 TEST_F(health_test, a_full_disk_is_an_outage_when_the_quorum_needs_it) {

@@ -6,6 +6,7 @@
 #include "actors/core/digests.h"
 #include "actors/operations/status/json_text.h"
 #include "actors/operations/status/status_json.h"
+#include "tools/flags/printable.h"
 
 namespace troupe::tools {
 namespace {
@@ -37,7 +38,8 @@ printout describe_versions(const member_statuses& members) {
     all[absl::StrCat(id.value)] = s ? versions_json(*s) : nullptr;
     absl::StrAppend(
         &out.text, "node ", id.value, " ", s ? version_text(s->machine) : "does not answer",
-        s && !s->machine.halted.empty() ? "; has halted: " + s->machine.halted : "", "\n");
+        s && !s->machine.halted.empty() ? "; has halted: " + printable_line(s->machine.halted) : "",
+        "\n");
   }
   if (const auto rise = pending_rise_text(members); !rise.empty()) out.text += rise + "\n";
   out.json = json_text(all);
@@ -102,7 +104,7 @@ check_result assess_digests(const member_statuses& members, const std::set<node_
       text += " of scheme " + hex_of(own->second.scheme);
     if (verdict.minority.contains(id)) text += ", differs from the majority";
     if (s && s->machine.diverged) verdict.minority.insert(id);
-    absl::StrAppend(&lines, "node ", id.value, " ", text, "\n");
+    absl::StrAppend(&lines, "node ", id.value, " ", printable_line(text), "\n");
     nodes[absl::StrCat(id.value)] = text;
   }
   using level = check_result::level;

@@ -12,6 +12,7 @@
 #include "actors/protocol/board/metrics.h"
 #include "proto/text_of.h"
 #include "tools/ctl/report/machine_text.h"
+#include "tools/flags/printable.h"
 #include "tools/kv/format/entry.h"
 
 namespace troupe::tools {
@@ -108,7 +109,7 @@ std::string members_text(const status& s, const std::map<node_id, std::string>& 
   for (const auto& [id, node] : s.members.nodes()) {
     absl::StrAppend(&out, id.value, " ", node.address,
                     s.members.is_voter(id) ? " voter" : " learner", progress_text(s, id));
-    if (notes.contains(id)) absl::StrAppend(&out, ", ", notes.at(id));
+    if (notes.contains(id)) absl::StrAppend(&out, ", ", printable_line(notes.at(id)));
     if (node.priority != 0) absl::StrAppend(&out, ", priority ", node.priority);
     if (node.never_campaigns) out += ", never campaigns";
     if (!node.data.empty()) absl::StrAppend(&out, ", data '", absl::CHexEscape(node.data), "'");
@@ -136,7 +137,7 @@ std::string status_text(const status& s) {
   if (s.machine.version || s.machine.offer.supported.newest)
     absl::StrAppend(&out, "machine: ", version_text(s.machine), "\n");
   if (!s.machine.halted.empty())
-    absl::StrAppend(&out, "THE STATE MACHINE HAS HALTED: ", s.machine.halted, "\n");
+    absl::StrAppend(&out, "THE STATE MACHINE HAS HALTED: ", printable_line(s.machine.halted), "\n");
   if (s.founding) absl::StrAppendFormat(&out, "founding id: %016x\n", s.founding.value);
   if (s.members.empty()) return out + "members: none yet\n";
   absl::StrAppend(&out, "members", s.members.joint() ? ", joint" : "",

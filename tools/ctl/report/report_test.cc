@@ -28,7 +28,8 @@ TEST(Report, ResultsAsJson) {
   EXPECT_EQ(result_json(parse_result("+OK\r\n")), R"({"result":"OK"})");
   EXPECT_EQ(result_json(parse_result(":3\r\n")), R"({"result":3})");
   EXPECT_EQ(result_json(parse_result("$-1\r\n")), R"({"result":null})");
-  EXPECT_EQ(result_json(parse_result("$1\r\n\xff\r\n")), "{\"result\":\"\xEF\xBF\xBD\"}");
+  EXPECT_EQ(result_json(parse_result("$1\r\n\xff\r\n")),
+            "{\"result\":\"\xEF\xBF\xBD\",\"result_base64\":\"/w==\"}");
 }
 
 TEST(Report, BusiestCommandsAndKeysWhateverClientsCalledThem) {

@@ -39,10 +39,9 @@ void machine_activity::connect(std::shared_ptr<handler_holds> holds,
 }
 
 bool machine_activity::time_slice::is_over() {
-  if (current() == nullptr) return false;
-  const auto now = current()->now_();
-  if (!end_) end_ = now + length;
-  return now >= *end_;
+  const auto at = now();
+  if (!end_) end_ = at + length;
+  return at >= *end_;
 }
 
 machine_activity::scope::scope(machine_activity& of, machine_work work, log_index at) : of_(of) {
@@ -62,10 +61,11 @@ machine_activity::scope::~scope() {
 // it reads a copy of the fingerprint, which is set later and cleared earlier.
 machine_activity::request::request(std::string_view bytes, uint32_t type, request_id id) {
   if (of_ == nullptr) return;
-  auto fingerprint = mix_hash(type, XXH3_64bits(bytes.data(), bytes.size())) | unproven_bit;
-  if (!of_->suspects_.empty()) verdict_ = of_->suspects_.judge(fingerprint, id, of_->now_());
+  fingerprint_ = mix_hash(type, XXH3_64bits(bytes.data(), bytes.size())) | unproven_bit;
+  if (!of_->suspects_.empty()) verdict_ = of_->suspects_.judge(fingerprint_, id, of_->now_());
   if (verdict_.what != action::run) return;
-  if (of_->success_slot(fingerprint) == fingerprint) fingerprint &= ~unproven_bit;
+  const bool is_proven = of_->success_slot(fingerprint_) == fingerprint_;
+  const auto fingerprint = is_proven ? fingerprint_ & ~unproven_bit : fingerprint_;
   of_->record_.fingerprint.store(fingerprint, relaxed);
   of_->count_step();
   of_->id_.store(id, relaxed);
@@ -74,13 +74,12 @@ machine_activity::request::request(std::string_view bytes, uint32_t type, reques
 
 machine_activity::request::~request() {
   if (of_ == nullptr || verdict_.what != action::run) return;
-  const auto fingerprint = of_->fingerprint_.load(relaxed) | unproven_bit;
   of_->fingerprint_.store(0, relaxed);
   auto& record = of_->record_;
   if (record.has_failed.load(relaxed)) return;
   of_->end_handler();
   record.fingerprint.store(0, relaxed);
-  if (!std::exchange(of_->is_held_, false)) of_->on_success(fingerprint);
+  if (!std::exchange(of_->is_held_, false)) of_->on_success(fingerprint_);
 }
 
 void machine_activity::on_success(uint64_t fingerprint) {
@@ -109,9 +108,14 @@ std::string machine_activity::look_up_hold(uint32_t type) {
 }
 
 std::string machine_activity::request::refusal() const {
-  if (is_doubted()) return "this request was running when two processes ended, and is not run now";
+  if (is_doubted()) return std::string(doubt);
   return absl::StrCat("this request has hung or crashed node ", verdict_.harmed.value,
                       ", and is not run again");
+}
+
+void machine_activity::request::prolong_refusal() const {
+  if (verdict_.what == action::refuse)
+    of_->hear({verdict_.harmed, fingerprint_, {}, core::suspect::state::harmful});
 }
 
 void machine_activity::on_key(std::string_view key) {

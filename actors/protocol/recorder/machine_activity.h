@@ -56,11 +56,17 @@ class machine_activity {
     // The only evidence for the refusal is that processes have ended while it ran.
     bool is_doubted() const { return verdict_.what == action::doubt; }
     std::string refusal() const;
+    // The report of a hang or crash counts as new, and so does not expire.
+    void prolong_refusal() const;
+
+    static constexpr std::string_view doubt =
+        "this request was running when two processes ended, and is not run now";
 
    private:
     using action = core::suspect_table::verdict::action;
 
     machine_activity* const of_ = current();
+    uint64_t fingerprint_ = 0;
     core::suspect_table::verdict verdict_;
   };
 
@@ -77,6 +83,8 @@ class machine_activity {
   };
 
   static machine_activity* current() { return of_thread.load(relaxed); }
+  // By the clock of the machine's actor. Outside a node it stands still.
+  static instant now() { return current() != nullptr ? current()->now_() : instant(); }
   static void on_entries(log_index first, log_index last) {
     if (auto* a = current()) a->begin(machine_work::entries, first, last);
   }

@@ -210,8 +210,9 @@ entity_failures list_set_aside(const shard_store& store) {
 shard_summary summarize(const shard_store& store) {
   const auto& c = store.content();
   shard_summary made{.changes = store.asked().last_id(),
+                     .calls = c.set_aside.all().size(),
                      .responses = store.asked().timers().all().size() - c.index.pending.size() -
-                                  c.tasks.all().size(),
+                                  c.tasks.all().size() - c.set_aside.all().size(),
                      .is_frozen = c.is_frozen};
   for (const auto& [target, waiting] : store.asked().calls().all()) made.calls += waiting.size();
   for (const auto id : store.program().type_ids()) {

@@ -108,14 +108,14 @@ std::optional<handled_message> run_handler(const shard_draft& shard, const addre
   return h;
 }
 
+bool is_doubt(std::string_view error) { return error.ends_with(machine_activity::request::doubt); }
+
 // Two kills may be chance, so such work gets another attempt. Two more in the same work are not.
 next_attempt attempt_after(const handled_message& failed, std::string_view earlier_error,
                            log_time now) {
-  static_assert(std::chrono::milliseconds(entity_write::retry_after_doubt_ms) >=
-                core::suspect_table::lifetime);
   next_attempt next{now.value + entity_write::retry_ms,
                     to_text(failed.error).substr(0, max_error_bytes)};
-  if (failed.has_failed_by(cause::doubted) && next.error != earlier_error)
+  if (failed.has_failed_by(cause::doubted) && !is_doubt(earlier_error))
     next.due = now.value + entity_write::retry_after_doubt_ms;
   else if (failed.is_suspect())
     next.due = entity_write::parked_due;

@@ -53,6 +53,8 @@ caf::error check_state(const entity_type& type, std::string_view state);
 
 // Returns nullopt if this program cannot decode the message.
 std::optional<handled_message> run_handler(const shard_draft& shard, const addressed_message& m);
+// Whether this is the error of work that was doubted.
+bool is_doubt(std::string_view error);
 // When work that has failed is tried again. `earlier_error` is that of the attempt before, if any.
 next_attempt attempt_after(const handled_message& failed, std::string_view earlier_error,
                            log_time now);
@@ -72,7 +74,7 @@ class entity_write {
   static constexpr size_t bytes_per_call = 256;
 
   // Only a leader uses these two. The first is for work that waits for other members, and the
-  // second for work that is doubted: by then the nodes have forgotten its kills.
+  // second for work that is doubted: by then the nodes that were killed should be back.
   static constexpr uint64_t wait_for_members_ms = 1000;
   static constexpr uint64_t retry_after_doubt_ms = 60'000;
 

@@ -1,5 +1,6 @@
 #include "actors/replicated/entities/incoming_calls.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/strip.h"
@@ -47,7 +48,7 @@ incoming_calls::answer incoming_calls::take(uint64_t id, const addressed_message
     if (may_respond_late) return set_aside(id, m, nullptr);
     return {error_result(make_error(raft_errc::busy, "an earlier call is set aside")), false};
   }
-  auto h = maker_.run(m, id);
+  auto h = maker_.run(m, {id});
   if (!h.error) maker_.admit(h, /*ignores_memory=*/true);
   if (ends_call(store_.program(), m, h)) return {result_for_caller(h)};
   // A rollout ends by itself, and a member may be unable to read the call until then.
@@ -76,13 +77,16 @@ incoming_calls::answer incoming_calls::set_aside(uint64_t id, const addressed_me
   return {std::string(no_response_result)};
 }
 
-// A call that only waits keeps its error, by which attempt_after() knows a second doubt.
+// A call that only waits keeps its error, by which attempt_after() knows a second doubt. Each
+// attempt is logged, so they are less frequent if many calls wait.
 void incoming_calls::plan_attempt(uint64_t agenda_id, const addressed_message& m,
                                   const handled_message& failed, const std::string& earlier_error) {
   const auto now = maker_.draft().now();
   auto next = attempt_after(failed, earlier_error, now);
   if (failed.waits_for_members()) {
-    next.due = now.value + entity_write::wait_for_members_ms;
+    const auto batches =
+        1 + table_.queues().size() / store_.program().description().max_timers_per_batch;
+    next.due = std::min(next.due, now.value + batches * entity_write::wait_for_members_ms);
     if (!earlier_error.empty()) next.error = earlier_error;
   }
   if (next.error != earlier_error) log_failure(m.to.key, "has set a call aside", next.error);
@@ -107,7 +111,7 @@ bool incoming_calls::run_again(uint64_t agenda_id) {
   const auto& program = store_.program();
   const auto& kept = table_.all().at(agenda_id);
   const auto m = store_.pending(agenda_id);
-  auto h = maker_.run(m, kept.id);
+  auto h = maker_.run(m, {kept.id, kept.next.error});
   if (!h.error) admit_with_response(h, m, response_for(program, kept.id, m, h));
   if (h.error && ends_call(program, m, h)) {
     handled_message refusal{{m.to}};

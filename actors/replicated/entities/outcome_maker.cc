@@ -29,18 +29,29 @@ handled_message unhandled(const addressed_message& m, handled_message::cause by,
   return h;
 }
 
-// A suspicion concerns one piece of work. Equal calls are different work, so a call is known by its
-// id. So is a response, since the next attempt of a task may have another result.
-std::string identity_of(const addressed_message& m, uint64_t call_id) {
-  if (m.is(entity_message::kind::response)) return codec::encode(std::tie(m.id, m.to));
-  return call_id != 0 ? codec::encode(std::tie(call_id, m.from, m.to)) : "";
+// What the suspect_table knows the work by; empty if that is its message.
+// - A response is known by its id, since the next attempt of a task may have another result.
+// - So is a call, since equal calls are different work. Release 0.6.0 knows it by its message.
+// - The attempt after a doubt is new work, since the earlier kills may be reported again.
+std::string identity_of(const shard_store& store, const addressed_message& m,
+                        const outcome_maker::attempt& a) {
+  std::string identity;
+  if (m.is(entity_message::kind::response))
+    identity = codec::encode(std::tie(m.id, m.to));
+  else if (a.call_id != 0 && store.sets_calls_aside())
+    identity = codec::encode(std::tie(a.call_id, m.from, m.to));
+  if (!is_doubt(a.earlier_error)) return identity;
+  return (identity.empty() ? std::string(m.entry.body) : identity) + "again";
 }
 
 handled_message run_unless_suspect(const shard_draft& shard, const addressed_message& m,
-                                   uint64_t call_id) {
+                                   const outcome_maker::attempt& a) {
   using why = handled_message::cause;
-  const auto identity = identity_of(m, call_id);
+  const auto identity = identity_of(shard.store(), m, a);
   const machine_activity::request running(identity.empty() ? m.entry.body : identity, m.entry.id);
+  // A call that cannot be set aside keeps coming, and would harm a node whenever its report
+  // expires.
+  if (a.call_id != 0) running.prolong_refusal();
   if (running.must_wait())
     return unhandled(m, why::elsewhere,
                      make_error(raft_errc::busy, "an earlier leader still handles it"));
@@ -56,15 +67,15 @@ handled_message run_unless_suspect(const shard_draft& shard, const addressed_mes
 
 }  // namespace
 
-handled_message outcome_maker::run(const addressed_message& m, uint64_t call_id) {
-  auto h = run_unless_suspect(draft_, m, call_id);
+handled_message outcome_maker::run(const addressed_message& m, const attempt& a) {
+  auto h = run_unless_suspect(draft_, m, a);
   has_refused_ |= h.is_suspect();
   return h;
 }
 
 // The memory limit spares responses, since their senders have acted on the calls already.
 handled_message outcome_maker::run_and_admit(const addressed_message& m, uint64_t fired) {
-  auto h = run(m);
+  auto h = run(m, {.earlier_error = fired != 0 ? draft_.store().error_of(m) : ""});
   if (h.outcome.event) h.outcome.event->fired = fired;
   if (!h.error) admit(h, m.is_from_entity());
   return h;

@@ -38,8 +38,12 @@ class outcome_maker {
   bool has_steps() const { return !entry_.steps.empty(); }
   uint64_t last_number() const { return last_number_; }
 
-  // Only runs the handler, unless it is suspect. A call is known by the id that its sender has got.
-  handled_message run(const addressed_message& m, uint64_t call_id = 0);
+  struct attempt {
+    uint64_t call_id = 0;  // that the sender of a call has got
+    std::string earlier_error = {};
+  };
+  // Only runs the handler, unless it is suspect.
+  handled_message run(const addressed_message& m, const attempt& a);
   // Runs the handler, and adds its outcome if it succeeds. `fired` is as in event_end.
   handled_message handle(const addressed_message& m, uint64_t fired = 0);
   // Adds an outcome in this program's types, or lets it fail at a bound.

@@ -105,7 +105,7 @@ class progress_test : public outcomes_test {
   std::string propose(const own_entry& command) {
     const auto began = sample::clock_time;
     const auto logged = evaluate({bytes_of(command)});
-    EXPECT_LT(sample::clock_time - began, 2 * machine_activity::time_slice::length);
+    EXPECT_LT(sample::clock_time - began, 3 * machine_activity::time_slice::length);
     frames results;
     for (auto* replica : {follower_.get(), leader_.get()}) {
       results.clear();
@@ -114,6 +114,12 @@ class progress_test : public outcomes_test {
     }
     next_ += logged.size();
     return std::string(*++results.begin());
+  }
+  // Does what a front does, once.
+  void send_again(texts& waiting) {
+    const auto results = write_all(waiting);
+    size_t i = 0;
+    std::erase_if(waiting, [&](const auto& /*write*/) { return results[i++] != "postponed"; });
   }
   // Does what a call_courier does, until no call waits or none gets through.
   void deliver_calls() {
@@ -163,7 +169,8 @@ class progress_test : public outcomes_test {
     sample::on_job = nullptr;
     ASSERT_NE(running.fingerprint, 0U);
     begin_process();
-    activity_->hear({.at = node_id(2), .fingerprint = running.fingerprint, .is = is});
+    last_report_ = {.at = node_id(2), .fingerprint = running.fingerprint, .is = is};
+    activity_->hear(last_report_);
   }
   void begin_process() {
     working_.reset();
@@ -173,6 +180,7 @@ class progress_test : public outcomes_test {
   }
 
   const std::shared_ptr<handler_holds> holds_ = std::make_shared<handler_holds>();
+  core::suspect last_report_;
   std::optional<machine_activity> activity_;
   std::optional<machine_activity::scope> working_;
 };
@@ -203,16 +211,24 @@ TEST_F(progress_test, the_slow_writes_of_one_key_keep_their_order_and_let_anothe
   for (const auto* note : {"1", "2", "3", "4"})
     waiting.push_back(to<worker<>>("bob", job{note, 60}));
   waiting.push_back(to<worker<>>("ann", job{"a"}));
-  const auto send_again = [&] {
-    const auto results = write_all(waiting);
-    size_t i = 0;
-    std::erase_if(waiting, [&](const auto& /*write*/) { return results[i++] != "postponed"; });
-  };
-  send_again();
-  send_again();
-  EXPECT_EQ(notes_of("bob") + notes_of("ann"), "1a");
-  while (!waiting.empty()) send_again();
+  send_again(waiting);
+  send_again(waiting);
+  EXPECT_EQ(notes_of("bob") + notes_of("ann"), "12a");
+  while (!waiting.empty()) send_again(waiting);
   EXPECT_EQ(notes_of("bob"), "1234");
+}
+
+TEST_F(progress_test, many_backlogs_advance_evenly_and_postpone_no_quick_write) {
+  texts waiting;
+  for (int key = 0; key < 20; ++key)
+    waiting.insert(waiting.end(), 10, to<worker<>>(std::to_string(key), job{"x", 60}));
+  for (int i = 0; i < 20; ++i) send_again(waiting);
+  for (int i = 0; i < 42; ++i) {
+    waiting.push_back(to<worker<>>("ann", job{"a"}));
+    send_again(waiting);
+  }
+  EXPECT_EQ(notes_of("ann"), std::string(42, 'a'));
+  for (int key = 0; key < 20; ++key) EXPECT_NEAR(notes_of(std::to_string(key)).size(), 4, 1) << key;
 }
 
 TEST_F(progress_test, a_slow_write_that_keeps_nobody_waiting_is_never_postponed) {
@@ -288,6 +304,7 @@ TEST_F(progress_test, work_that_ran_at_two_kills_is_tried_again_after_a_minute) 
   EXPECT_EQ(set_aside().count + failures().count, 2U);
   pass_and_deliver(entity_write::retry_after_doubt_ms - 1);
   EXPECT_EQ(notes_of("bob"), "");
+  activity_->hear(last_report_);  // its node has only now started again
   pass_and_deliver(1);
   EXPECT_EQ(notes_of("bob"), "tc");
 }
@@ -297,7 +314,6 @@ TEST_F(progress_test, two_more_kills_in_the_same_call_park_it) {
   end_node_in("c", suspect_state::interrupted_twice);
   deliver_calls();
   now_ += entity_write::retry_after_doubt_ms;
-  sample::clock_time += core::suspect_table::lifetime;
   end_node_in("c", suspect_state::interrupted_twice);
   pass(0);
   pass_and_deliver(3'600'000);
@@ -314,7 +330,10 @@ TEST_F(progress_test, before_cluster_version_6_a_suspect_call_waits_at_its_sende
   deliver_calls();
   EXPECT_EQ(poll().of_target.size(), 1U);
   EXPECT_EQ(set_aside().count, 0U);
-  pass_and_deliver(60'000);
+  for (int i = 0; i < 10; ++i) pass_and_deliver(30'000);
+  EXPECT_EQ(notes_of("bob"), "");
+  propose({own_request::retry_failures{}});
+  deliver_calls();
   EXPECT_EQ(notes_of("bob"), "1");
 }
 
@@ -344,6 +363,8 @@ TEST_F(progress_test, a_call_at_a_limit_is_set_aside_unless_its_sender_learns_of
   deliver_calls();
   EXPECT_EQ(notes_of<sample::client>("ann"), "1 failed;");
   EXPECT_EQ(set_aside().count, 1U);
+  const auto summary = value_in_result<shard_summary>(query(bytes_of({own_request::summary{}})));
+  EXPECT_EQ(summary.value().calls, 1U) << "a freeze waits for it";
   write(to<worker<>>("bob", job{"clear"}));
   pass_and_deliver(entity_write::retry_ms);
   EXPECT_EQ(notes_of("bob"), large.note);

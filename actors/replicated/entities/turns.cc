@@ -1,28 +1,37 @@
 #include "actors/replicated/entities/turns.h"
 
-#include <algorithm>
 #include <functional>
+#include <utility>
+
+#include "actors/protocol/recorder/machine_activity.h"
 
 namespace troupe::entity_detail {
 
-// After an evaluation that had time for all others, those that have sat out come back.
+// A round ends with an evaluation that had time for all backlogs that were still to be served.
 void turns::begin_evaluation() {
-  if (is_cut_short_ && last_)
-    sitting_out_.push_back(*last_);
+  constexpr size_t max_backlogs = 1024;
+  if (of_backlogs_.is_cut_short)
+    served_.insert(of_backlogs_.last);
   else
-    sitting_out_.clear();
-  if (sitting_out_.size() > max_sitting_out) sitting_out_.pop_front();
-  slice_ = {};
-  last_.reset();
-  is_cut_short_ = false;
+    served_.clear();
+  if (backlogs_.size() == max_backlogs) backlogs_.clear();
+  if (of_others_.is_cut_short) backlogs_.insert(of_others_.last);
+  of_backlogs_ = of_others_ = {};
+  running_ = nullptr;
 }
 
 bool turns::take(source kind, std::string_view name) {
+  const auto now = machine_activity::now();
+  if (auto* ended = std::exchange(running_, nullptr)) ended->used += now - since_;
   const auto asking = std::hash<std::string_view>()(name) + static_cast<size_t>(kind);
-  if (is_cut_short_ || std::ranges::count(sitting_out_, asking) != 0) return false;
-  is_cut_short_ = slice_.is_over();
-  if (!is_cut_short_) last_ = asking;
-  return !is_cut_short_;
+  if (served_.contains(asking)) return false;
+  auto& own = backlogs_.contains(asking) ? of_backlogs_ : of_others_;
+  own.is_cut_short = own.used >= machine_activity::time_slice::length;
+  if (own.is_cut_short) return false;
+  own.last = asking;
+  running_ = &own;
+  since_ = now;
+  return true;
 }
 
 }  // namespace troupe::entity_detail

@@ -1,15 +1,16 @@
-// Shares the time of a shard's leader between the sources of its work. An evaluation starts
-// handlers for one time slice, and then commits what it has. The source that has used up the slice
-// sits out the following evaluations, so that it cannot starve those that come after it.
+// Shares the time of a shard's leader between the sources of its work.
+//
+// An evaluation starts handlers for one time slice, and then commits what it has. A source that
+// uses up the slice while work waits has a backlog. From then on it shares a second slice with the
+// other such sources, in rounds. So backlogs delay quick work by one slice, however many there are.
 //
 // This is the leader's knowledge, and not replicated.
 #pragma once
 
-#include <deque>
-#include <optional>
+#include <set>
 #include <string_view>
 
-#include "actors/protocol/recorder/machine_activity.h"
+#include "proto/ids.h"
 
 namespace troupe::entity_detail {
 
@@ -31,13 +32,18 @@ class turns {
   bool take(source kind, std::string_view name = {});
 
  private:
-  // With more sources than this that have backlogs, the first ones drain first.
-  static constexpr size_t max_sitting_out = 4;
+  struct slice {
+    duration used{};
+    size_t last = 0;            // the source that has had the last turn
+    bool is_cut_short = false;  // it has ended before its work
+  };
 
-  machine_activity::time_slice slice_;
-  std::optional<size_t> last_;  // a hash of the source that has had the last turn
-  bool is_cut_short_ = false;   // the slice has ended before the work
-  std::deque<size_t> sitting_out_;
+  slice of_backlogs_, of_others_;
+  slice* running_ = nullptr;  // that of the last turn, which began at `since_`
+  instant since_;
+  // These have hashes of sources.
+  std::set<size_t> backlogs_;
+  std::set<size_t> served_;  // the backlogs that have used up a slice in this round
 };
 
 }  // namespace troupe::entity_detail

@@ -197,6 +197,29 @@ TEST_F(effects_test, outputs_are_pipelined_and_come_in_order) {
   EXPECT_EQ(outputs_, all);
 }
 
+TEST_F(effects_test, a_receiver_that_needs_longer_than_the_first_timeout_gets_on) {
+  // It works on one output at a time, for 12 s.
+  const auto receiver = keep(system_.spawn([this](caf::event_based_actor* self) -> caf::behavior {
+    auto open = std::make_shared<std::deque<caf::response_promise>>();
+    return {[this, self, open](uint64_t /*life*/, uint64_t /*id*/, const office::printed& m) {
+              outputs_.push_back(m.n);
+              if (open->empty()) self->delayed_send(self, 12s, caf::tick_atom_v);
+              return open->emplace_back(self->make_response_promise());
+            },
+            [self, open](caf::tick_atom) {
+              open->front().deliver(caf::message());
+              open->pop_front();
+              if (!open->empty()) self->delayed_send(self, 12s, caf::tick_atom_v);
+            }};
+  }));
+  const auto handle = add_nodes<desk>(first_, receiver)[0];
+  ask(handle, office::print{1});
+  pass(25s);
+  ask(handle, office::print{2});
+  pass(35s);
+  EXPECT_EQ(outputs_, (std::vector<int64_t>{1, 1, 1, 2, 2}));
+}
+
 TEST_F(effects_test, a_dead_receiver_is_reported_until_the_node_stops_leading) {
   caf::anon_send_exit(receiver_, caf::exit_reason::kill);
   ask(add_nodes<desk>(first_, receiver_)[0], office::print{1});

@@ -10,7 +10,7 @@ namespace troupe {
 namespace {
 
 constexpr char the_outputs[] = "outputs";  // the only destination
-constexpr std::chrono::seconds response_timeout(10);
+constexpr std::chrono::seconds min_response_timeout(10);
 
 }  // namespace
 
@@ -18,7 +18,8 @@ output_courier::output_courier(caf::actor_config& config, raft node,
                                const actor_description* program, caf::actor receiver)
     : courier(config, std::move(node), *program,
               {.pause_after_failure = std::chrono::milliseconds(200)}),
-      receiver_(std::move(receiver)) {}
+      receiver_(std::move(receiver)),
+      response_timeout_(min_response_timeout) {}
 
 void output_courier::on_exit() {
   courier::on_exit();
@@ -58,16 +59,18 @@ void output_courier::send_more() {
                       ? program_.decode_output(node_.board()->group_name(), batch_.life, id, *entry)
                       : caf::message();
     ++batch_.in_flight;
-    if (output.empty()) return on_response(position, make_error(raft_errc::invalid));
-    request(receiver_, response_timeout, std::move(output))
-        .then([this, position] { on_response(position, {}); },
-              [this, position](const caf::error& e) { on_response(position, e); });
+    const auto sent = clock().now();
+    if (output.empty()) return on_response(position, sent, make_error(raft_errc::invalid));
+    request(receiver_, response_timeout_, std::move(output))
+        .then([this, position, sent] { on_response(position, sent, {}); },
+              [this, position, sent](const caf::error& e) { on_response(position, sent, e); });
   }
   if (batch_.in_flight == 0) acknowledge();
 }
 
-void output_courier::on_response(size_t position, const caf::error& error) {
+void output_courier::on_response(size_t position, instant sent, const caf::error& error) {
   --batch_.in_flight;
+  batch_.longest_wait = std::max(batch_.longest_wait, clock().now() - sent);
   if (error) {
     batch_.failure = to_text(error);
     is_probing_ = true;
@@ -91,7 +94,17 @@ void output_courier::acknowledge() {
         });
 }
 
+// The timeout has no upper bound. A receiver that needs longer than the bound would get the same
+// output for ever, and faster than it can handle the repeats.
+void output_courier::adjust_timeout(duration longest_wait) {
+  if (longest_wait >= response_timeout_)
+    response_timeout_ *= 2;
+  else if (longest_wait < response_timeout_ / 4)
+    response_timeout_ = std::max<duration>(response_timeout_ / 2, min_response_timeout);
+}
+
 void output_courier::end_batch() {
+  adjust_timeout(batch_.longest_wait);
   if (const auto failure = std::exchange(batch_, {}).failure)
     fail(the_outputs, *failure);
   else

@@ -30,6 +30,7 @@ class output_courier final : public courier {
     std::set<size_t> answered;  // after `oldest`
     size_t in_flight = 0;
     std::optional<std::string> failure;
+    duration longest_wait{};  // for a response
   };
 
   bool has_free_destination() const override;
@@ -38,13 +39,15 @@ class output_courier final : public courier {
   std::string describe(const std::string& to) const override { return to; }
 
   void send_more();
-  void on_response(size_t position, const caf::error& error);
+  void on_response(size_t position, instant sent, const caf::error& error);
   void acknowledge();
   void end_batch();
+  void adjust_timeout(duration longest_wait);
 
   caf::actor receiver_;
   uint64_t delivered_ = 0, acknowledged_ = 0;  // ids of outputs
   batch_state batch_;
+  duration response_timeout_;
   bool is_probing_ = false;  // after a failure, outputs go one at a time until one succeeds
 };
 

@@ -24,7 +24,7 @@ client_agent::client_agent(caf::event_based_actor* self, const actor_description
       loop_({.pause_between_polls = std::chrono::milliseconds(2),
              .pause_after_failure = std::chrono::milliseconds(20),
              .min_timeout = attempt_timeout_,
-             .max_timeout = attempt_timeout_,
+             .max_timeout = program.client_timeout / 5,
              .acknowledgements_poll = true}),
       next_{session} {}
 
@@ -126,7 +126,6 @@ void client_agent::watch_lease() {
 
 template <class Request, class Then>
 void client_agent::ask(Request m, Then then) {
-  m.patience = attempt_timeout_;
   const auto on_outcome = [this, then, server = servers_.position()](const outcome& o) {
     const auto news =
         o.results.empty() ? std::nullopt : value_in_result<client_news>(*o.results.begin());
@@ -134,7 +133,8 @@ void client_agent::ask(Request m, Then then) {
     then(news, o.index);
     advance();
   };
-  self_->request(servers_.current(), attempt_timeout_, std::move(m))
+  const auto timeout = m.patience;
+  self_->request(servers_.current(), timeout, std::move(m))
       .then(on_outcome, [on_outcome](const caf::error&) { on_outcome({}); });
 }
 
@@ -144,6 +144,7 @@ void client_agent::poll(const delivery_loop::poll& p) {
   const client_report asking{next_.session, next_.seen, next_.delivered};
   read m{{}, only({own_request::news{}, codec::encode(asking)}), read_mode::stale};
   m.min_applied = std::max(p.min_applied, written_);
+  m.patience = attempt_timeout_;
   ask(std::move(m), [this, p, about = life_](const std::optional<client_news>& news, log_index at) {
     // If the life has changed since the poll was sent, its answer is discarded: the poll carried
     // the versions of the old life, to which a new life wrongly answers that nothing has changed.
@@ -173,7 +174,8 @@ void client_agent::poll(const delivery_loop::poll& p) {
 // clock that may be a little faster.
 void client_agent::report() {
   has_to_report_ = false;
-  const propose m{{}, only({own_request::report{life_}, codec::encode(next_)})};
+  propose m{{}, only({own_request::report{life_}, codec::encode(next_)})};
+  m.patience = loop_.begin_attempt(the_clients, now());
   ask(m, [this, sent = now(), about = life_](const std::optional<client_news>& news, log_index at) {
     // If the lease has ended meanwhile, its clients are given up before a new lease begins.
     watch_lease();

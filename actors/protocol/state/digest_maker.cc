@@ -7,6 +7,9 @@ namespace troupe {
 
 void digest_maker::begin(log_index at, machine* of) {
   report_ = {at};
+  // The machine may take long to copy its state, and ctl waits only while this is shown.
+  report_.pending = of != nullptr;
+  board_.post([this](metrics& m) { m.machine.check = report_; });
   run([&] { from_ = of != nullptr ? of->begin_digest() : nullptr; });
   publish();
 }

@@ -98,8 +98,12 @@ std::unique_ptr<snapshot_source> snapshot_maker::begin_source() {
 }
 
 raft_errc snapshot_maker::begin() {
+  // The machine may take long to copy its state, and ctl waits only while this is shown.
+  const snapshot_progress begun{0, std::max<uint64_t>(since_.size.value, 1)};
+  node_->board->post([&](metrics& m) { m.making = begun; });
   auto from = begin_source();
   if (!from) {
+    node_->board->post([](metrics& m) { m.making = {}; });
     make_later();
     return raft_errc::busy;
   }

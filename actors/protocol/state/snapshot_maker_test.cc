@@ -21,6 +21,14 @@ TEST_F(snapshot_maker_test, one_is_made_when_it_is_due_and_says_what_the_log_sai
   EXPECT_EQ(meta.cluster, cluster);
 }
 
+TEST_F(snapshot_maker_test, one_that_is_deferred_is_not_shown_as_being_made) {
+  hosted_->defers = true;
+  start(after_five);
+  give("abcde");
+  EXPECT_EQ(hosted_->begun, 1);
+  EXPECT_FALSE(board_->get().making);
+}
+
 TEST_F(snapshot_maker_test, commands_are_applied_while_one_is_made) {
   start(never);
   give(std::string(1000, 'x'));

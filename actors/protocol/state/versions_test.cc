@@ -27,6 +27,7 @@ class storyteller final : public machine {
   void skip(log_index last) override { reached = last; }
   void query(std::string_view /*question*/, frames& results) override { results.add(story); }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
+    if (on_copy) on_copy();
     return std::make_unique<bytes_source>("." + story);
   }
   absl::Status restore(snapshot_source& from) override {
@@ -50,6 +51,7 @@ class storyteller final : public machine {
   log_index reached;
   int digests = 0;
   bool on_disk = false;
+  std::function<void()> on_copy;  // of the state, for a snapshot or a digest
 
  private:
   version_range range_;
@@ -184,6 +186,20 @@ TEST_F(versions_test, a_replay_computes_no_digest_for_each_old_check) {
   EXPECT_GE(machines[0]->digests, 19);
   restart({{}, {}, {}});
   EXPECT_LE(machines[0]->digests, 1);
+}
+
+TEST_F(versions_test, a_digest_and_a_snapshot_are_shown_while_the_machine_copies_its_state) {
+  start_all({1}, {0, 0});
+  write("a");
+  metrics shown;
+  machines[0]->on_copy = [&] { shown = nodes_[0].metrics(); };
+  const auto at = order(check_states{}).at.index;
+  run();
+  EXPECT_EQ(shown.machine.check.at, at);
+  EXPECT_TRUE(shown.machine.check.pending);
+  ASSERT_EQ(order(snapshot_now{node_id(1)}).code, raft_errc::none);
+  EXPECT_TRUE(shown.making);
+  EXPECT_FALSE(nodes_[0].metrics().making);
 }
 
 TEST_F(versions_test, a_new_cluster_without_the_first_rules_serves_without_a_founder) {

@@ -7,7 +7,7 @@ import pathlib
 import subprocess
 import unittest
 
-from testing.process import ctl, nodes, programs
+from testing.process import ctl, links, nodes, programs
 
 OFFICE = 'testing/bank/office'
 OLDER = os.environ.get('TROUPE_OLDER', '')
@@ -67,6 +67,17 @@ class OfficeTest(unittest.TestCase):
         self.assertEqual(self.first.ask('order east east 3600000'), '0')
         self.run_on(self.hosts[2], OFFICE)
         self.await_health('healthy')
+
+    def test_a_release_is_checked_over_a_slow_link(self):
+        port, network = nodes.free_ports(2), links.Network(self)
+        host = programs.Member(self, OFFICE, 1, port, f'--troupe.cluster=1=127.0.0.1:{port}',
+                               f'--troupe.listen=127.0.0.1:{port + 1}')
+        network.add(host, port, port + 1)
+        self.assertEqual(host.start().ask('create east'), '0')
+        self.assertEqual(host.ask(f'order east {"w" * 120_000} 3600000'), '0')
+        network.link(host).change(rate=20_000)
+        self.assertEqual(self.check(f'127.0.0.1:{port}'),
+                         (0, 'this program can run on the data of 1 group'))
 
     def test_an_operator_lists_and_fails_the_calls_to_a_missing_group(self):
         self.start()

@@ -225,8 +225,11 @@ class running_cluster {
         absl::StrCat("node ", member.id.value, " did not send its data in time"));
     const auto hash = ask<log_hash>({server}, hash_log{.results_after = member.snapshot}, is_any);
     if (!hash) return silence;
+    // On a slow link a piece takes long, and asking again would only send it a second time.
     const auto fetch = [=, this](const backup_request& m) -> absl::StatusOr<backup_reply> {
-      if (auto reply = ask<backup_reply>({server}, m, is_any)) return *std::move(reply);
+      auto reply = ask_any_server<backup_reply>(
+          system_, [&] { return std::vector{server}; }, m, timeout_, timeout_, is_any);
+      if (reply) return *std::move(reply);
       return silence;
     };
     return member_data{member.id, static_cast<bool>(member.snapshot), hash->results, fetch};

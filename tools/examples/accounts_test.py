@@ -6,10 +6,11 @@ import random
 import signal
 import subprocess
 import threading
+import time
 import unittest
 import urllib.request
 
-from testing.process import certificates, ctl, nodes, programs
+from testing.process import certificates, ctl, links, nodes, programs
 
 NAMES = [f'account-{i}' for i in range(40)]
 FIRST_BALANCE = 1_000_000
@@ -296,6 +297,29 @@ class CtlTest(unittest.TestCase):
                             (['drain', '9'], ctl.USAGE), (['undrain', '9'], ctl.USAGE)):
             got, _, said = ctl.run(port, *words, timeout=30)
             self.assertEqual(got, code, (words, said))
+
+
+class LongLinkTest(unittest.TestCase):
+
+    def test_the_pause_of_a_backup_follows_the_time_that_its_renewals_take(self):
+        port, network = nodes.free_ports(2), links.Network(self)
+        host = programs.Member(self, 'tools/examples/accounts', 1, port,
+                               f'--troupe.address=127.0.0.1:{port}',
+                               f'--troupe.listen=127.0.0.1:{port + 1}')
+        network.add(host, port, port + 1)
+        self.assertEqual(host.start().ask('add ann 5'), '5')
+        network.link(host).change(delay=0.15)
+        backup = self.enterContext(subprocess.Popen(
+            [nodes.CTL, f'--node=127.0.0.1:{port}', '--timeout=60s', 'backup',
+             f'{nodes.make_dir()}/backup'],
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+        self.addCleanup(backup.kill)
+        self.assertIn('saving', backup.stdout.readline())
+        # One round of renewals now takes longer than the shortest pause of 10 s.
+        network.link(host).change(delay=0.4)
+        time.sleep(11)
+        network.link(host).change(delay=0)
+        self.assertIn('has 16 of 16 groups', backup.stdout.read())
 
 
 if __name__ == '__main__':

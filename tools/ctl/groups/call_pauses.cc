@@ -1,5 +1,6 @@
 #include "tools/ctl/groups/call_pauses.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -10,7 +11,7 @@
 namespace troupe::tools {
 namespace {
 
-constexpr std::chrono::seconds pause_length(10), renewal_interval(1);
+constexpr std::chrono::seconds min_length(10), renewal_interval(1);
 
 // Pauses the calls of `group` for `length`. The command is idempotent, so it may be sent again.
 propose pause_for(group_id group, duration length) {
@@ -36,10 +37,19 @@ call_pauses::~call_pauses() {
 
 absl::Status call_pauses::add(const std::string& group) {
   pause added{id_of_group(group)};
+  const auto began = std::chrono::steady_clock::now();
   TROUPE_TRY_LET(added.began_at, pause_with_retries(added.group));
   const std::lock_guard lock(mutex_);
   pauses_.push_back(added);
+  time_of_adds_ += std::chrono::steady_clock::now() - began;
   return absl::OkStatus();
+}
+
+// A pause must last for the rest of one round and the whole next one. With many shards or a long
+// link, a round takes seconds: about as long as it took to add the pauses.
+duration call_pauses::length() {
+  const std::lock_guard lock(mutex_);
+  return min_length + 2 * std::max(time_of_adds_, longest_round_);
 }
 
 // A renewal that fails is ignored here. If the pause runs out because of that, end() finds that the
@@ -48,26 +58,29 @@ void call_pauses::renew_all() {
   std::unique_lock lock(mutex_);
   const auto all = pauses_;
   lock.unlock();
+  const auto began = std::chrono::steady_clock::now();
   for (const auto& p : all)
-    hosts_for_renewals_.write(pause_for(p.group, pause_length), renewal_interval).IgnoreError();
+    hosts_for_renewals_.write(pause_for(p.group, length()), renewal_interval).IgnoreError();
+  lock.lock();
+  longest_round_ = std::max(longest_round_, std::chrono::steady_clock::now() - began);
 }
 
 bool call_pauses::end() {
   ending_.set_value();
   renewals_.get();
-  bool have_lasted = true;
-  for (const auto& p : pauses_) {
-    have_lasted = have_lasted && pause_with_retries(p.group).value_or(0) == p.began_at;
+  const bool have_lasted = std::ranges::all_of(pauses_, [this](const pause& p) {
+    return pause_with_retries(p.group).value_or(0) == p.began_at;
+  });
+  for (const auto& p : pauses_)
     hosts_.write(pause_for(p.group, duration()), renewal_interval).IgnoreError();
-  }
   return have_lasted;
 }
 
 // Begins or renews the pause, and returns the entry at which it began.
 absl::StatusOr<uint64_t> call_pauses::pause_with_retries(group_id group) {
   // A host that hangs must not use up the pause.
-  const auto timeout = std::min<duration>(session_.chosen.patience, pause_length / 3);
-  const auto answer = hosts_.write_with_retries(session_, pause_for(group, pause_length), timeout);
+  const auto timeout = std::min<duration>(session_.chosen.patience, min_length / 3);
+  const auto answer = hosts_.write_with_retries(session_, pause_for(group, length()), timeout);
   if (!answer.ok())
     return absl::UnavailableError("the calls cannot be paused, since " +
                                   std::string(answer.status().message()));

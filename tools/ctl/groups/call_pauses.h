@@ -28,6 +28,7 @@ class call_pauses {
     uint64_t began_at = 0;
   };
 
+  duration length();
   void renew_all();
   absl::StatusOr<uint64_t> pause_with_retries(group_id group);
 
@@ -35,6 +36,7 @@ class call_pauses {
   host_pool hosts_, hosts_for_renewals_;
   std::mutex mutex_;
   std::vector<pause> pauses_;
+  duration time_of_adds_{}, longest_round_{};  // a round renews each pause once
   std::promise<void> ending_;
   std::future<void> renewals_;
 };

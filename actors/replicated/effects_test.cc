@@ -3,6 +3,7 @@
 
 #include <numeric>
 
+#include "actors/protocol/state/machine_steps.h"
 #include "actors/replicated/cluster_fixture.h"
 #include "actors/replicated/sessions/reply_queue.h"
 #include "actors/replicated/types/own_request.h"
@@ -250,6 +251,18 @@ TEST_F(effects_test, calls_take_effect_once_and_in_order_across_failovers_of_bot
   pass(10s);
   EXPECT_EQ(ask(caller, settled), "5000");
   EXPECT_EQ(ask(store, shipped), "5000");
+}
+
+TEST_F(effects_test, each_call_and_response_of_a_batch_counts_as_progress_of_the_machine) {
+  const auto caller = add_nodes<desk>(first_, receiver_)[0];
+  const auto store = add_nodes<desk>(second_, receiver_)[0];
+  for (const auto& node : first_.nodes)
+    ASSERT_EQ(add_call_target(node, "store", store), absl::OkStatus());
+  ask(caller, office::order{1000});
+  pass(1s);
+  ASSERT_EQ(ask(caller, settled), "1000");
+  for (auto* of : {&first_, &second_})
+    EXPECT_GE(of->leader().extension<machine_steps>().count(), 1000U);
 }
 
 TEST_F(effects_test, calls_to_an_unknown_target_are_reported_and_wait_for_it) {

@@ -869,6 +869,7 @@ set(troupe_headers
   "actors/protocol/state/commit_notifier.h"
   "actors/protocol/state/digest_maker.h"
   "actors/protocol/state/machine_rules.h"
+  "actors/protocol/state/machine_steps.h"
   "actors/protocol/state/query_queue.h"
   "actors/protocol/state/seed_replay.h"
   "actors/protocol/state/snapshot_build.h"

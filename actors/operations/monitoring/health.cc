@@ -17,9 +17,11 @@ std::string stall_beyond(const stalls& limits, const stalls& stalled) {
   return {};
 }
 
-std::string illness(const metrics& m, const stalls& stalled) {
+std::string illness(const metrics& m, const stalls& stalled, duration longest_command) {
+  auto limits = unhealthy_after;
+  limits.machine += longest_command;
   if (m.life == node_life::starting || m.life == node_life::running)
-    return m.hang.empty() ? stall_beyond(unhealthy_after, stalled) : m.hang;
+    return m.hang.empty() ? stall_beyond(limits, stalled) : m.hang;
   return absl::StrCat("the node is ", std::string(to_string(m.life)),
                       m.failure_text.empty() ? "" : ": ", m.failure_text);
 }

@@ -26,7 +26,7 @@ inline constexpr stalls unhealthy_after = {std::chrono::seconds(10), core::timin
 std::string stall_beyond(const stalls& limits, const stalls& stalled);
 
 // Why the node should be replaced or restarted; empty if it is well. A node that starts is well.
-std::string illness(const metrics& m, const stalls& stalled);
+std::string illness(const metrics& m, const stalls& stalled, duration longest_command = {});
 // Why clients had better ask another node; empty if this one can serve them.
 std::string hindrance(const metrics& m, const stalls& stalled, instant now,
                       const core::timing& timing);

@@ -91,6 +91,11 @@ TEST(health_test, writes_that_wait_for_other_nodes_are_no_reason_to_restart) {
   EXPECT_EQ(illness(follower(), {.writes = 1h}), "");
 }
 
+TEST(health_test, a_machine_has_time_for_its_longest_command) {
+  EXPECT_EQ(illness(follower(), {.machine = 5min}, /*longest_command=*/5min), "");
+  EXPECT_NE(illness(follower(), {.machine = 6min}, /*longest_command=*/5min), "");
+}
+
 TEST(health_test, a_leader_serves_clients_while_a_quorum_answers_it) {
   auto m = follower();
   m.role = node_role::leader;

@@ -23,6 +23,7 @@ class node_source final : public page_source {
   node_source(raft node, const std::string& machine)
       : board_(node.board()),
         timing_(node.config().timing),
+        longest_command_(node.config().longest_command),
         machine_(machine),
         stalled_(node),
         cluster_(view_cluster(node, machine)) {
@@ -31,7 +32,9 @@ class node_source final : public page_source {
   }
 
   void look_for_stalls() override { stalled_.tick(); }
-  std::string why_unhealthy() override { return illness(board_->get(), stalled_.get()); }
+  std::string why_unhealthy() override {
+    return illness(board_->get(), stalled_.get(), longest_command_);
+  }
   std::string why_unready() override {
     return hindrance(board_->get(), stalled_.get(), now(), timing_);
   }
@@ -54,6 +57,7 @@ class node_source final : public page_source {
 
   const std::shared_ptr<const observed> board_;
   const core::timing timing_;
+  const duration longest_command_;
   const std::string machine_;
   stall_detector stalled_;
   const std::function<std::string()> cluster_;

@@ -1,5 +1,9 @@
 #include "actors/operations/monitoring/stall_detector.h"
 
+#include <utility>
+
+#include "actors/protocol/state/machine_steps.h"
+
 namespace troupe::monitoring {
 namespace {
 
@@ -21,13 +25,15 @@ void stall_detector::tick() {
   if (!machine_silent)
     from_machine_ = node->with_state_machine([](const machine&) {}, duration::max());
   const bool applies = m.applied != before_.applied;
+  const auto steps = node->extension<machine_steps>().count();
+  const bool works = std::exchange(steps_before_, steps) != steps;
   const bool loads = m.restoring || m.applied < m.snapshot;
   const bool has_writes = measured.bytes_under_way > 0 || m.cluster_committed > m.applied;
   const bool syncing = measured.sync_began.load() != instant::max();
 
   const std::lock_guard lock(mutex_);
   extend(stalls_.server, server_silent);
-  extend(stalls_.machine, machine_silent && !applies && !loads);
+  extend(stalls_.machine, machine_silent && !works && !applies && !loads);
   extend(stalls_.disk, syncing && m.totals.syncs == before_.totals.syncs);
   extend(stalls_.writes, has_writes && !applies);
   before_ = m;

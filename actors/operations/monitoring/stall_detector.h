@@ -34,6 +34,7 @@ class stall_detector {
   std::future<result<status>> from_server_;
   std::future<raft_errc> from_machine_;
   metrics before_;
+  uint64_t steps_before_ = 0;
   mutable std::mutex mutex_;
   stalls stalls_;
 };

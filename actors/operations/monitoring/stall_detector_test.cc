@@ -36,5 +36,48 @@ TEST_F(stall_detector_test, a_write_that_is_never_applied_is_a_stall) {
   EXPECT_EQ(detector.get().server, duration());
 }
 
+// Each command takes one interval of the detector.
+class slow_machine final : public machine {
+ public:
+  explicit slow_machine(std::function<void()> pass_interval)
+      : pass_interval_(std::move(pass_interval)) {}
+
+  void apply(log_index /*first*/, frames_view commands, frames& results) override {
+    for (const auto command : commands) {
+      pass_interval_();
+      results.add(command);
+    }
+  }
+  void query(std::string_view question, frames& results) override { results.add(question); }
+
+ private:
+  std::function<void()> pass_interval_;
+};
+
+TEST_F(stall_detector_test, a_replay_of_slow_commands_is_no_stall_of_the_machine) {
+  auto o = options_of(node_id(1), network_);
+  o.genesis = members_of({1});
+  auto first = start_node(system_, o).value();
+  ASSERT_TRUE(run_until([&] { return first.is_leader(); }));
+  got(first.write("add"));
+  got(first.write_many(commands(1000)));
+  first.stop();
+  run();
+
+  std::optional<stall_detector> detector;
+  duration longest_stall{};
+  int applied = 0;
+  o.machine = std::make_shared<slow_machine>([&] {
+    time_.set_time(now() + stall_detector::interval);
+    detector->tick();
+    longest_stall = std::max(longest_stall, detector->get().machine);
+    ++applied;
+  });
+  detector.emplace(nodes_.emplace_back(start_node(system_, o).value()));
+  ASSERT_TRUE(run_until([&] { return applied == 1001; }));
+  EXPECT_GT(longest_stall, duration());
+  EXPECT_LE(longest_stall, std::chrono::seconds(1));
+}
+
 }  // namespace
 }  // namespace troupe::monitoring

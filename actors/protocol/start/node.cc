@@ -135,8 +135,9 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
     shared.sink = spawn_at<snapshot_sink>(system, shared.for_disk(),
                                           {options.snapshots, shared.board, config.scrub, policy});
   const auto node = share(std::move(shared));
+  const machine_steps steps;
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
-                                               {node, options.machine, beginning, recorded});
+                                               {node, options.machine, beginning, recorded, steps});
   const auto seed = options.seed != 0 ? options.seed : std::random_device{}();
   const auto server =
       system.spawn(as_actor<troupe::server>,
@@ -173,6 +174,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
       new node_parts{&system, node->id, config, server, edge, machine.address(), watchdog.address(),
                      inputs, node->board, exits(company), node->facts, node->clock}));
   if (node->format) handle.extension<format_of_node>() = {node->format};
+  handle.extension<machine_steps>() = steps;
   return handle;
 }
 

@@ -10,6 +10,7 @@
 namespace troupe {
 
 machine_state state_machine::on_watch_machine() {
+  options_.steps.follow(&activity_);
   watcher_ = self_->current_sender();
   tell(self_, watcher_, news_);
   if (interrupted_) tell(self_, watcher_, handler_news{*interrupted_});

@@ -13,8 +13,6 @@ namespace troupe {
 namespace {
 
 constexpr byte_count gap_slice = MiB(4);
-// Commands that are applied in one call when no client waits for their results.
-constexpr uint32_t unclaimed_slice = 256;
 // How long queries are answered before other messages have their turn.
 constexpr auto query_slice = std::chrono::milliseconds(5);
 constexpr size_t max_visits = 1024;
@@ -27,6 +25,11 @@ uint64_t hash_up_to(const batch& b, log_index index) {
   const char* begin = b.entries().bytes().data();
   const char* end = it == b.entries().end() ? begin + b.entries().bytes().size() : (*it).data() - 4;
   return XXH3_64bits_withSeed(begin, static_cast<size_t>(end - begin), b.previous_checksum());
+}
+
+// How many commands take a second, if `count` of them took `time`.
+uint64_t commands_per_second(uint32_t count, duration time) {
+  return count * std::chrono::seconds(1) / std::max(time, duration(1));
 }
 
 }  // namespace
@@ -71,6 +74,11 @@ state_machine::state_machine(handle::pointer self, options o)
   } else {
     halt(machine_state::cause::lost, lost);
   }
+}
+
+state_machine::~state_machine() {
+  *stop_loading_ = true;
+  options_.steps.follow(nullptr);
 }
 
 // -- applying -------------------------------------------------------------------------------------
@@ -289,12 +297,16 @@ bool state_machine::apply_commands(const batch& b, std::vector<claim>& claims) {
   return apply_unclaimed(index, {rest, count});
 }
 
-// No client waits for these results, so only a few are kept at a time.
+// No client waits for these results, so only a few are kept at a time. A plain machine shows
+// progress only by returning, so slow commands go in slices of about a second.
 bool state_machine::apply_unclaimed(log_index first, frames_view commands) {
   frames results;
   while (!commands.empty()) {
-    const auto some = take_front(commands, unclaimed_slice);
+    const auto some = take_front(commands, slice_);
+    const auto began = self_->clock().now();
     if (!apply_run(first, some, results)) return false;
+    const auto rate = commands_per_second(some.size(), self_->clock().now() - began);
+    slice_ = static_cast<uint32_t>(std::clamp<uint64_t>(rate, 1, std::min(2 * slice_, max_slice)));
     results.clear();
     first += some.size();
   }

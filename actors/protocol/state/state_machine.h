@@ -40,6 +40,7 @@
 #include "actors/protocol/state/commit_notifier.h"
 #include "actors/protocol/state/digest_maker.h"
 #include "actors/protocol/state/machine_rules.h"
+#include "actors/protocol/state/machine_steps.h"
 #include "actors/protocol/state/query_queue.h"
 #include "actors/protocol/state/snapshot_loader.h"
 #include "actors/protocol/state/snapshot_maker.h"
@@ -57,10 +58,11 @@ class state_machine {
     std::shared_ptr<machine> hosted;
     log_beginning beginning;
     troupe::recorder recorder = {};
+    machine_steps steps = {};
   };
 
   state_machine(handle::pointer self, options o);
-  ~state_machine() { *stop_loading_ = true; }
+  ~state_machine();
   handle::behavior_type behavior();
 
  private:
@@ -138,6 +140,9 @@ class state_machine {
   std::optional<log_id> membership_told_;
   apply_queue waiting_;
   counts done_;
+  // Commands that are applied in one call when no client waits for their results.
+  static constexpr uint32_t max_slice = 256;
+  uint32_t slice_ = max_slice;
   machine_rules rules_;
   machine_activity activity_;
   std::optional<activity_watch> watch_;

@@ -53,7 +53,10 @@ log_index purge_point(const compaction& policy, log_index snapshot, log_index be
   const uint64_t keep = std::min(policy.keep_entries, entries_within(policy.keep_bytes, since));
   log_index held = snapshot;
   for (const auto end : needed) held = std::min(held, end);
-  held = std::max(held, before);
+  // Several snapshots may be made while one is sent. If its receiver then needed the next one, it
+  // would never catch up.
+  const auto cheaper_than_snapshot = since.size ? entries_within(since.size, since) : 0;
+  held = std::max(held, std::min(before, less(cheaper_than_snapshot)));
   const auto affordable = less(entries_within(byte_count(since.room.value / 4), since));
   return std::max(affordable, std::min(held, less(keep)));
 }

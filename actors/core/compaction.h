@@ -56,8 +56,8 @@ bool snapshot_is_due(const compaction& policy, const growth& since);
 // The last entry that may be purged, now that there is a snapshot up to `snapshot`. `before`: the
 // end of the snapshot before it, 0 for none. `since`: how much the log grew in between. `needed`:
 // the ends of the logs of the followers that answer. The log keeps what they lack, but only back to
-// `before`, or it would grow without bound, and no more than a part of the disk's room. A follower
-// that is further behind gets the snapshot.
+// `before` or by the size of a snapshot, whichever is further, and no more than a part of the
+// disk's room. A follower that is further behind gets the snapshot.
 log_index purge_point(const compaction& policy, log_index snapshot, log_index before,
                       const growth& since, std::span<const log_index> needed);
 

@@ -101,5 +101,17 @@ TEST(compaction_test, what_a_follower_that_answers_lacks_stays_back_to_the_snaps
   EXPECT_EQ(point(0, 100, 0, {7}), log_index(7));
 }
 
+TEST(compaction_test, what_a_follower_lacks_also_stays_while_it_is_smaller_than_a_snapshot) {
+  const growth since{100, byte_count(1000), /*size=*/byte_count(5000)};
+  const auto purged = [&](uint64_t follower) {
+    return purge_point({.keep_entries = 0}, log_index(900), log_index(800), since,
+                       {{log_index(follower)}})
+        .value;
+  };
+  EXPECT_EQ(purged(0), 400U) << "it is receiving an earlier snapshot";
+  EXPECT_EQ(purged(500), 500U) << "it has installed that one";
+  EXPECT_EQ(purged(900), 900U);
+}
+
 }  // namespace
 }  // namespace troupe::core

@@ -628,7 +628,7 @@ _SNAPSHOTS = [
         name = "keep_the_log_for_any_follower",
         why = "One slow follower makes the log grow without bound.",
         file = "actors/core/compaction.cc",
-        edits = [_skip("held = std::max(held, before);")],
+        edits = [_skip("held = std::max(held, std::min(before, less(cheaper_than_snapshot)));")],
         checks = {"core": "compaction_test.what_a_follower_that_answers_lacks_stays_back_to_the_snapshot_before"},
     ),
     dict(

@@ -72,6 +72,38 @@ TEST_F(sleep_test, a_sleeping_leader_can_be_barred_and_hands_over_when_a_success
   EXPECT_TRUE(within(90s, [&, id = near] { return leader() == id; }));
 }
 
+TEST_F(sleep_test, a_moved_host_whose_replica_never_campaigns_completes_a_majority) {
+  begin();
+  run_for(10s);
+  const auto old = leader();
+  const auto [near, far] = others(old);
+  core::member_change bar{core::member_change::kind::set_never_campaigns};
+  bar.nodes[far].never_campaigns = true;
+  const admin_request order{{}, change_members{{bar}}};
+  ASSERT_EQ(await(send<admin_reply>(all().door(g(), old), order)).reply.code, raft_errc::none);
+  ASSERT_TRUE(all_sleep_within(10s));
+  at(old).kill();
+  at(far).kill();
+  all().move(far);
+  restart(far);
+  ASSERT_TRUE(within(10s, [&, id = near] { return leader() == id; }));
+  EXPECT_TRUE(write(near));
+}
+
+TEST_F(sleep_test, a_roll_call_wakes_a_group_unless_it_only_tells_an_address) {
+  begin();
+  run_for(10s);
+  const auto [to, from] = others(leader());
+  core::vote_request call{.from = from, .to = to};
+  call.last.index = log_index(1);
+  call.incarnation = 1;
+  await(send<core::vote_reply>(all().door(g(), to), call));
+  EXPECT_EQ(all().why_restless(g()), "");
+  call.incarnation = 0;
+  await(send<core::vote_reply>(all().door(g(), to), call));
+  EXPECT_NE(all().why_restless(g()), "");
+}
+
 TEST_F(sleep_test, an_order_to_upgrade_does_not_take_sleeping_members_for_silent_ones) {
   begin();
   run_for(10s);

@@ -1,5 +1,6 @@
 // Nodes that come back at another address, as containers do.
 #include "testing/scenes/members_scene.h"
+#include "testing/simulator/cluster/impostor.h"
 
 namespace troupe::sim {
 namespace {
@@ -30,6 +31,26 @@ class new_address_test : public members_scene {
     EXPECT_TRUE(s.run_until(
         [&] { return std::ranges::all_of(s.nodes().ids(), [&](auto id) { return has_all(id); }); },
         10s));
+  }
+  // Returns a follower that never campaigns, and is down.
+  node_id play_without_barred_voter() {
+    play(3, 3).run_for(1s);
+    const auto barred = a_follower();
+    auto bar = change(kind::set_never_campaigns, {barred.value});
+    bar.changes[0].nodes[barred].never_campaigns = true;
+    EXPECT_EQ(order(bar), raft_errc::none) << reply_.why;
+    stage_->run_for(1s);
+    stage_->nodes().kill(barred);
+    return barred;
+  }
+  void misplace(node_id id, const std::string& address) {
+    auto wrong = change(kind::set_nodes, {id.value});
+    wrong.changes[0].nodes[id].address = address;
+    ASSERT_EQ(order(wrong), raft_errc::none) << reply_.why;
+  }
+  void expect_majority_with(node_id moved) {
+    ASSERT_TRUE(stage_->write_somewhere(10s));
+    EXPECT_EQ(known_address(moved), stage_->nodes().address(moved));
   }
 };
 
@@ -78,6 +99,50 @@ TEST_F(new_address_test, two_of_three_move_at_once_and_lack_entries) {
   const auto answer = s.begin_write(leader_);
   s.run_for(20ms);
   expect_others_found(leader_);
+}
+
+TEST_F(new_address_test, a_moved_voter_that_never_campaigns_completes_a_majority) {
+  const auto moved = play_without_barred_voter();
+  stage_->nodes().kill(leader_);
+  stage_->nodes().move(moved);
+  up_again(moved);
+  expect_majority_with(moved);
+}
+
+TEST_F(new_address_test, a_moved_voter_whose_elections_are_off_completes_a_majority) {
+  auto& s = play(3, 3);
+  s.run_for(1s);
+  const auto moved = a_follower();
+  s.nodes().kill(leader_);
+  come_back_elsewhere(moved);
+  elections(moved, false);
+  expect_majority_with(moved);
+}
+
+TEST_F(new_address_test, a_voter_tells_its_address_although_its_own_log_has_the_right_one) {
+  const auto barred = play_without_barred_voter();
+  stage_->nodes().move(barred);
+  up_again(barred);
+  stage_->run_for(5s);
+  stage_->nodes().kill(barred);
+  misplace(barred, address_of(barred));
+  stage_->nodes().kill(leader_);
+  up_again(barred);
+  expect_majority_with(barred);
+}
+
+TEST_F(new_address_test, a_voter_is_found_although_an_empty_node_answers_at_its_known_address) {
+  const auto barred = play_without_barred_voter();
+  misplace(barred, address_of(elsewhere(barred)));
+  stage_->nodes().kill(leader_);
+  const auto files = std::make_shared<storage::memory_env>();
+  auto another_directory = stage_->nodes().storage_options(barred);
+  ++another_directory.incarnation;
+  ASSERT_TRUE(storage::durable_storage::open(*files, another_directory).ok());
+  const auto other = impostor::start(stage_->nodes(), {barred, files, elsewhere(barred)});
+  ASSERT_TRUE(other.ok()) << other.status();
+  up_again(barred);
+  expect_majority_with(barred);
 }
 
 // Without it the joint membership is not committed, and nothing else can be.

@@ -99,21 +99,22 @@ void candidate::ask(core::vote_request request) {
 // A voter saves its vote before it answers. Also an answer that is too late for the election says
 // how long that takes.
 void candidate::ask_at(const peer_actor& peer, const core::vote_request& request,
-                       std::function<void()> unreachable) {
+                       const std::function<void()>& not_there) {
   const bool binds = request.wanted != vote{};
   const bool saves = binds && !repeats_;
   const auto& timing = node_.config.timing;
   const auto patience = timing.rpc_timeout() + (binds ? timing.slowest_disk : duration(0));
   self_->request(peer, patience, request)
       .then(
-          [this, peer, to = request.to, binds, saves,
+          [this, peer, to = request.to, binds, saves, not_there,
            asked = now()](const core::vote_reply& reply) {
             called_.erase(to);
-            if (reply.from != to) return;
+            if (reply.from != to) return not_there();
             // The data directory proves that this is the member, and no node of another cluster.
-            const auto known = members_.members().directory_of(to);
-            if (reply.incarnation != 0 && reply.incarnation == known.incarnation &&
-                !known.outdates(reply.incarnation, reply.last))
+            const auto& members = members_.members();
+            if (!members.admits(to, reply.incarnation, reply.last))
+              not_there();
+            else if (members.incarnation_of(to) != 0)
               peers_.on_answer(to, peer);
             if (binds) silent_.erase(to);
             if (saves && reply.granted) note_save(to, now() - asked);
@@ -121,9 +122,9 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
           },
           // No answer is no grant; the election timer tries again. After a timeout the voter stays
           // in `called_`, because it may owe the answer to a newer roll call.
-          [this, to = request.to, unreachable = std::move(unreachable)](const caf::error& e) {
+          [this, to = request.to, not_there](const caf::error& e) {
             if (e != caf::sec::request_timeout) called_.erase(to);
-            if (e == raft_errc::unreachable) unreachable();
+            if (e == raft_errc::unreachable) not_there();
           });
 }
 

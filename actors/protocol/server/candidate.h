@@ -80,7 +80,7 @@ class candidate {
   void ask_anew();
   void ask(core::vote_request request);
   void ask_at(const peer_actor& peer, const core::vote_request& request,
-              std::function<void()> unreachable);
+              const std::function<void()>& not_there);
   void on_reply(const core::vote_reply& reply);
   void conclude(core::candidacy::result result);
   instant now() const { return self_->clock().now(); }

@@ -29,8 +29,9 @@ void server::save_vote_then(const vote& wanted, then next) {
 caf::result<core::vote_reply> server::on_vote_request(const core::vote_request& m) {
   if (m.to == node().id && guard_.on_addressed(m.cluster, m.voter, static_cast<bool>(leader_)))
     return make_error(raft_errc::storage_failed);
-  // A replica that was removed may not know it, and must not keep the group awake.
-  if (!known_leader() || roster_.members().contains(m.from)) {
+  // A replica that was removed may not know it, and must not keep the group awake. Nor may the
+  // groups of a moved host all campaign at once, only because each has told its address.
+  if (!only_tells_address(m) && (!known_leader() || roster_.members().contains(m.from))) {
     if (sleep_ && !leader_) sleep_->wake_leader(peers_);
     wake_group();
   }

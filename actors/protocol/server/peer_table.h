@@ -1,7 +1,7 @@
 // The other members and how to talk to each of them.
 //
 // A member is looked for at its address in the membership. One that came back at another address,
-// as a container does, says so when it asks for votes. The first membership of this node's flags
+// as a container does, says so (whereabouts.h). The first membership of this node's flags
 // may name other addresses, too. Candidates ask a member there that they do not reach at the known
 // one, and where it answers it is looked for from then on. So several nodes that moved at once can
 // elect a leader, which puts their addresses into the membership. A node that repairs its log or

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "actors/core/roll_call.h"
 #include "actors/protocol/messages/membership_codec.h"
@@ -14,27 +13,12 @@ namespace {
 // The node warns that it is alone only after this time, because the others may still be starting.
 constexpr duration long_alone = std::chrono::seconds(10);
 
-// A learner never campaigns, so only a roll call tells the voters its address while none of them
-// leads. One of them may need its entries to repair a log, before any can be elected.
-std::vector<core::vote_request> announcements(const node_context& node, const core::acceptor& voter,
-                                              const core::membership& members) {
-  if (members.is_voter(node.id) || voter.cluster() == 0) return {};
-  auto calls = core::roll(members, node.id, voter.log().last(), voter.cluster());
-  for (auto& call : calls) {
-    call.incarnation = voter.incarnation();
-    call.address = node.address;
-    call.founding = voter.founding();
-    // This node's membership may be out of date, so it must not make a voter refuse its directory.
-    call.voter = {};
-  }
-  return calls;
-}
-
 }  // namespace
 
 // Decides whether the whole cluster is at other addresses now. A `genesis` that is still the one
 // that the cluster began with is no sign of that, even if all nodes have moved since.
 void whereabouts::begin(const core::membership& genesis) {
+  may_have_moved_ = !members().empty();
   if (const auto& book = node_.policy->book) {
     if (book->relocated) relocation_ = configured(genesis);
     end_relocation_if_in(members().empty() ? genesis : members());
@@ -106,11 +90,9 @@ bool whereabouts::on_tick(const tick& t, bool leads) {
   if (!leads && !is_found()) {
     if (now() >= alone_since_ + long_alone) warn_of_solitude();
     for (const auto& [id, peer] : peers_.all()) ask_for_leader(peer, {});
-    if (is_elsewhere() && !knows_leader())
-      for (const auto& call : announcements(node_, voter_, members()))
-        ask_peer(peers_.find(call.to), call, [](const core::vote_reply&) {});
   } else {
     stranger_since_.reset();
+    may_have_moved_ = false;
   }
   look_later();
   // A leader that had moved would have written the new addresses in its first entry. So once an
@@ -143,10 +125,31 @@ void whereabouts::ask_for_leader(const peer_actor& peer, node_id leader) {
   ask_peer(peer, status_request{leader}, [this, leader, peer](const status& s) {
     alone_since_ = now();
     if (!may_act_on_(s)) return;
-    if (!leader) check_for_replaced_founder(s, peer);
+    if (!leader) {
+      check_for_replaced_founder(s, peer);
+      tell_address(s, peer);
+    }
     if (s.leader == s.id) return on_leader_status(s, peer);
     if (s.leader && !leader) ask_for_leader(peer, s.leader);
   });
+}
+
+// The message is a roll call, which has no effect on votes. After a restart even a peer whose log
+// has the right address needs it: that peer may have found the node's last run somewhere else.
+void whereabouts::tell_address(const status& s, const peer_actor& peer) {
+  const auto& nodes = s.members.nodes();
+  const bool has_other_address =
+      nodes.contains(node_.id) && nodes.at(node_.id).address != node_.address;
+  if (knows_leader() || voter_.cluster() == 0 || !(has_other_address || may_have_moved_)) return;
+  // `voter` stays empty: this node's membership may be out of date, so it must not make the peer
+  // refuse its directory.
+  core::vote_request call{.from = node_.id, .to = s.id};
+  call.last = voter_.acknowledged();  // the end of a corrupt log would pass for that of an old copy
+  call.cluster = voter_.cluster();
+  call.incarnation = voter_.incarnation();
+  call.address = node_.address;
+  call.founding = voter_.founding();
+  ask_peer(peer, call, [](const core::vote_reply&) {});
 }
 
 // A leader whose data directory is not a member's may be a founder that has lost its disk. A roll

@@ -6,6 +6,10 @@
 // its flags may be older than the last change of its address. A leader that moved does the same
 // for itself (leader/address_check.h).
 //
+// While it hears no leader, the node tells its address to the members that may lack it, whatever
+// its role and its state are. They may need its vote, or its entries to repair a log
+// (peer_table.h).
+//
 // A first membership that shares no address with the log's says that the whole cluster is somewhere
 // else now: it has moved, or these directories are copies. The node then looks for the others only
 // there, and nowhere for those that it does not list, so that copies never meet the original
@@ -26,6 +30,11 @@
 #include "actors/protocol/server/server_part.h"
 
 namespace troupe {
+
+// Of all roll calls, only that of whereabouts::tell_address names its sender's data directory.
+inline bool only_tells_address(const core::vote_request& m) {
+  return m.wanted == vote{} && m.incarnation != 0 && m.last;
+}
 
 class whereabouts : server_part {
  public:
@@ -54,6 +63,7 @@ class whereabouts : server_part {
   bool is_found() const;
   void warn_of_solitude();
   void ask_for_leader(const peer_actor& peer, node_id leader);
+  void tell_address(const status& s, const peer_actor& peer);
   void on_leader_status(const status& s, const peer_actor& peer);
   void request_address_change(const status& leader, const peer_actor& peer);
   bool follows(node_id leader) const { return voter_.leader(now()) == leader; }
@@ -67,6 +77,7 @@ class whereabouts : server_part {
   instant alone_since_;                    // no other node has answered since
   std::optional<instant> stranger_since_;  // another directory leads at a member's address
   bool is_outdated_ = false;               // a member knows a newer membership
+  bool may_have_moved_ = false;            // it has restarted, and was not found since
   bool warned_of_solitude_ = false;
   alarm next_look_;
 };

@@ -94,6 +94,24 @@ TEST_F(cluster_reader_test, a_new_host_waits_while_a_group_lacks_a_replica_anywh
   EXPECT_EQ(awaited(), "g lacks its replica on host 3");
 }
 
+TEST_F(cluster_reader_test, the_first_groups_name_what_they_really_wait_for) {
+  proto::Announcement news;
+  EXPECT_EQ(what_first_groups_await(news, 2), "this host hears no planner");
+  news.set_planner(1);
+  for (const uint64_t id : {1, 2}) {
+    news.add_hosts()->set_id(id);
+    news.mutable_hosts()->rbegin()->set_state("up");
+  }
+  EXPECT_EQ(what_first_groups_await(news, 2), "");
+  EXPECT_EQ(what_first_groups_await(news, 3), "the planner has seen 2 of the 3 expected hosts");
+  news.mutable_hosts(1)->set_awaits("does not reach host 1");
+  EXPECT_EQ(what_first_groups_await(news, 2), "host 2 waits: does not reach host 1");
+  news.mutable_hosts(0)->set_awaits("g has too few replicas");
+  news.add_stuck()->set_why("host 2 does not reach host 1");
+  EXPECT_EQ(what_first_groups_await(news, 2),
+            "host 1 waits: g has too few replicas; stuck: host 2 does not reach host 1");
+}
+
 TEST_F(cluster_reader_test, a_host_may_stop_only_while_the_other_voters_serve) {
   const auto may_stop = [this](uint64_t id) {
     return why_needed(by_group(known_, survey_, {}), node_id(id)).empty();

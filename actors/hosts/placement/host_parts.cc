@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/host_caller.h"
 #include "actors/hosts/placement/cluster_map_machine.h"
+#include "actors/hosts/placement/owed_replicas.h"
 #include "actors/hosts/placement/planner.h"
 #include "actors/hosts/routing.h"
 
@@ -77,14 +78,8 @@ std::string host_parts::why_unfounded() const {
   }
   if (!announcement || expect_hosts == 0) return "";
   if (replicas->count_records() > (replicas->find(system_group) ? 1 : 0)) return "";
-  const auto last = announcement->get(threads->now()).value_or(proto::Announcement());
-  const auto up = std::ranges::count(last.hosts(), "up", &proto::Announcement::Host::state);
-  if (std::cmp_less(up, expect_hosts))
-    return absl::StrCat("the planner has seen ", up, " of the ", expect_hosts, " expected hosts");
-  const auto is_whole = [](const auto& host) { return host.awaits().empty(); };
-  return std::ranges::all_of(last.hosts(), is_whole)
-             ? ""
-             : absl::StrCat(system_group, " does not have all its replicas yet");
+  return what_first_groups_await(announcement->get(threads->now()).value_or(proto::Announcement()),
+                                 expect_hosts);
 }
 
 std::string host_parts::why_unplaced() const {

@@ -1,6 +1,10 @@
 #include "actors/hosts/placement/owed_replicas.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/hosts/placement/announcement_json.h"
 
 namespace troupe::planning {
 namespace {
@@ -42,6 +46,24 @@ std::map<node_id, std::string> what_hosts_await(const cluster_state& cluster, co
     if (!of_all.empty()) awaited[id] = of_all + (is_paused ? ", while moves are paused" : "");
   }
   return awaited;
+}
+
+std::string what_first_groups_await(const proto::Announcement& last, size_t expected_hosts) {
+  const auto& hosts = last.hosts();
+  const auto up = std::ranges::count(hosts, "up", &proto::Announcement::Host::state);
+  const bool lacks_hosts = std::cmp_less(up, expected_hosts);
+  const auto waiting =
+      std::ranges::find_if(hosts, [](const auto& h) { return !h.awaits().empty(); });
+  if (!lacks_hosts && waiting == hosts.end()) return "";
+  if (is_outdated(last)) return "this host hears no planner";
+  if (lacks_hosts)
+    return absl::StrCat("the planner has seen ", up, " of the ", expected_hosts, " expected hosts");
+  // A missing replica may only follow from an obstacle, such as a link that is down.
+  constexpr int max_obstacles = 3;
+  auto why = absl::StrCat("host ", waiting->id(), " waits: ", waiting->awaits());
+  for (int i = 0; i < std::min(last.stuck_size(), max_obstacles); ++i)
+    absl::StrAppend(&why, "; stuck: ", last.stuck(i).why());
+  return why;
 }
 
 }  // namespace troupe::planning

@@ -42,6 +42,7 @@ caf::behavior greeter(caf::event_based_actor* self, const network_identity& here
   const auto server = here.security.roles.empty()
                           ? caf::actor_cast<caf::strong_actor_ptr>(here.server)
                           : gate_handle;
+  const bool asks_for_role = !value_in(interface, roles_signature).empty();
   return {[id = here.self.value, server, interface](caf::connect_atom) {
             return caf::make_message(id, server, interface);
           },
@@ -51,7 +52,13 @@ caf::behavior greeter(caf::event_based_actor* self, const network_identity& here
             const auto answer = from ? gate->shake_hands(from->address(), bytes) : std::string();
             return caf::make_message(answer.value_or(""), std::string(answer.status().message()));
           },
-          [](caf::tick_atom) { return caf::ok_atom_v; }};
+          // A role ends with the connection, and the peer may have moved to another one without
+          // noticing. Without answers to its pings it greets again.
+          [self, gate, asks_for_role](caf::tick_atom) {
+            const auto from = caf::actor_cast<caf::actor>(self->current_sender());
+            if (from && (!asks_for_role || gate->has_role(from.node())))
+              self->send(from, caf::ok_atom_v);
+          }};
 }
 
 absl::StatusOr<std::set<std::string>> interface_of_greeter(caf::actor_system& system,

@@ -30,7 +30,9 @@ class middleman_connection final : public compat::event_actor {
 
   const char* name() const override { return "middleman_connection"; }
   void on_exit() override {
+    if (is_greeter_in_doubt_) compat::forget_published(middleman_, at_.host, at_.port, greeter_);
     if (opener_.pending()) opener_.deliver(greeting{nullptr, {}, why_});
+    middleman_ = nullptr;
     greeter_ = nullptr;
     to_.network.find_peer = nullptr;
   }
@@ -40,7 +42,8 @@ class middleman_connection final : public compat::event_actor {
     set_down_handler([this](const caf::down_msg&) { quit(); });
     return {[this](caf::connect_atom) {
               opener_ = make_response_promise();
-              if (!middleman()) return fail("the program has not loaded CAF's OpenSSL module");
+              middleman_ = compat::middleman_actor_of(system(), has_tls());
+              if (!middleman_) return fail("the program has not loaded CAF's OpenSSL module");
               if (to_.network.find_peer)
                 ask_program();
               else
@@ -58,7 +61,6 @@ class middleman_connection final : public compat::event_actor {
   static constexpr int pings_per_timeout = 8;
 
   bool has_tls() const { return to_.network.kind == network_kind::middleman_tls; }
-  caf::actor middleman() { return compat::middleman_actor_of(system(), has_tls()); }
 
   void fail(std::string why) {
     why_ = std::move(why);
@@ -85,25 +87,28 @@ class middleman_connection final : public compat::event_actor {
         .then(
             [this, port = at->port](const dialed& d) {
               if (!d.why.empty()) return fail(d.why);
-              handshake_.set(this, clock().now() + to_.silence_timeout);
-              connect(d.numeric_host, port);
+              handshake_.set_by(this, clock().now() + to_.silence_timeout);
+              at_ = {d.numeric_host, port};
+              connect();
             },
             fail_with("the dialer exited"));
   }
 
-  void connect(const std::string& host, uint16_t port) {
-    request(middleman(), caf::infinite, caf::connect_atom_v, host, port)
+  void connect() {
+    request(middleman_, caf::infinite, caf::connect_atom_v, at_.host, at_.port)
         .then(
             [this](const caf::node_id& process, const caf::strong_actor_ptr& published,
                    const signature_set& interface) {
-              if (published && interface.contains(greeter_signature)) return greet(published);
+              is_greeter_in_doubt_ = published && interface.contains(greeter_signature);
+              if (is_greeter_in_doubt_) return greet(published);
               if (requests_missing_in(interface).contains(typeid(core::vote_request)))
                 return look_up(process);
               fail("that node does not use CAF's middleman");
             },
-            [this, host, port](const caf::error& e) {
+            [this](const caf::error& e) {
               // CAF closes a new connection if its heartbeat comes before the handshake has ended.
-              if (e == caf::sec::connection_timeout) return connect(host, port);
+              // The peer may also have been cut off, and would then block the next connect.
+              if (e == caf::sec::connection_timeout) return probe();
               fail_with(
                   "CAF cannot connect; has that node another network, or other certificates?")(e);
             });
@@ -118,8 +123,8 @@ class middleman_connection final : public compat::event_actor {
     };
     if (process == node())
       return found(caf::actor_cast<caf::strong_actor_ptr>(compat::registered_greeter(system())));
-    request(middleman(), caf::infinite, caf::spawn_atom_v, process,
-            std::string(compat::node_lookup), caf::message(), signature_set())
+    request(middleman_, caf::infinite, caf::spawn_atom_v, process, std::string(compat::node_lookup),
+            caf::message(), signature_set())
         .then(found, [found](const caf::error&) { found(nullptr); });
   }
 
@@ -131,6 +136,8 @@ class middleman_connection final : public compat::event_actor {
         .then(
             [this](uint64_t id, const caf::strong_actor_ptr& server,
                    const signature_set& interface) {
+              is_greeter_in_doubt_ = false;
+              if (to_.id && id == 0) return fail("the host there is still joining a cluster");
               if (to_.id && id != to_.id.value)
                 return fail(absl::StrCat("this is node ", id, ", not node ", to_.id.value));
               const greeting found{server, interface, {}, requests_missing_in(interface)};
@@ -174,7 +181,9 @@ class middleman_connection final : public compat::event_actor {
   middleman_peer to_;
   caf::response_promise opener_;
   std::string why_ = "the connection was lost";
-  caf::actor greeter_;
+  caf::actor middleman_, greeter_;
+  endpoint at_;                       // as the middleman was given it
+  bool is_greeter_in_doubt_ = false;  // it may be from the middleman's cache, and has not answered
   int silent_intervals_ = 0;
   alarm handshake_, next_ping_;
 };

@@ -8,6 +8,10 @@
 // that has just answered a probe. CAF buffers without a bound what a peer does not read. Pings wait
 // in the same buffer, so the connection ends when they are late. The link then sends nothing until
 // a greeting has passed all that was sent before.
+//
+// CAF remembers which actor it has found at a port until it hears of that actor's exit. The notice
+// is lost if the peer gives up a connection and opens another before this side has noticed. So CAF
+// is made to forget a greeter that does not answer, and the next attempt asks the peer again.
 #pragma once
 
 #include <string>

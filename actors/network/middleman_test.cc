@@ -9,6 +9,7 @@
 #include "actors/network/tls/test_certificates.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/replicated.h"
+#include "actors/runtime/compat/middleman.h"
 #include "actors/runtime/compat/openssl.h"
 
 // ThreadSanitizer takes the copies inside CAF's libraries for races, and third_party/caf_tsan.cc
@@ -92,6 +93,17 @@ class middleman_test : public testing::Test {
               return handles.contains(name) ? handles.at(name) : nullptr;
             }};
   }
+  // As CAF's remote_actor, whatever the interface is.
+  static caf::actor published_at(caf::actor_system& from, uint16_t port, bool tls) {
+    caf::actor found;
+    const caf::scoped_actor self(from);
+    self->request(compat::middleman_actor_of(from, tls), patience, caf::connect_atom_v,
+                  std::string("127.0.0.1"), port)
+        .receive([&](const caf::node_id&, const caf::strong_actor_ptr& actor,
+                     const std::set<std::string>&) { found = caf::actor_cast<caf::actor>(actor); },
+                 [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+    return found;
+  }
   static int64_t add(const replicated<sum>& to, int64_t n) {
     int64_t total = -1;
     caf::scoped_actor(to.home_system())
@@ -159,6 +171,65 @@ TEST_F(middleman_test, a_node_has_its_own_port_again_right_after_a_shutdown) {
     EXPECT_EQ(add(alone.value(), 1), starts);
     ASSERT_TRUE(node_of(alone.value()).value().shutdown(patience));
   }
+}
+
+// To the client, an earlier greeter that lives on and refuses is like one whose exit it has missed.
+TEST_F(middleman_test, a_link_reaches_a_new_node_although_caf_remembers_the_last_one_at_its_port) {
+  auto &p = programs_.emplace_back(), &client = programs_.emplace_back();
+  const auto earlier = p.system.spawn([]() -> caf::behavior {
+    return {[](caf::connect_atom) { return caf::make_error(caf::sec::request_receiver_down); }};
+  });
+  p.own->attach_functor([earlier] { caf::anon_send_exit(earlier, caf::exit_reason::kill); });
+  const caf::scoped_actor self(p.system);
+  self->request(compat::middleman_actor_of(p.system, /*tls=*/false), patience, caf::publish_atom_v,
+                uint16_t{0}, caf::actor_cast<caf::strong_actor_ptr>(earlier),
+                std::set<std::string>{"troupe::greeter"}, std::string("127.0.0.1"), /*reuse=*/true)
+      .receive([&](uint16_t port) { p.port = port; },
+               [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+  ASSERT_TRUE(published_at(client.system, p.port, /*tls=*/false));
+  ASSERT_TRUE(p.system.middleman().unpublish(earlier, p.port));
+
+  const auto node = spawn_replicated<sum>(p.system, member(1, "1=" + p.address(), {middleman}));
+  ASSERT_TRUE(node.ok()) << node.status();
+  const auto reached = connect<sum>(client.system, {p.address()},
+                                    {.connect_timeout = patience, .network = {middleman}});
+  ASSERT_TRUE(reached.ok()) << reached.status();
+  EXPECT_EQ(add(*reached, 1), 1);
+}
+
+// Otherwise a link whose role has ended with an earlier connection would be refused for ever.
+TEST_F(middleman_test, a_process_without_a_role_gets_no_answer_to_its_pings) {
+  if (!compat::has_openssl_module()) GTEST_SKIP() << "this CAF has no OpenSSL module";
+  auto& unused = programs_.emplace_back();
+  ASSERT_TRUE(unused.system.middleman().unpublish(unused.own, unused.port));
+  const auto stem = testing::TempDir() + "/pings-";
+  const auto files = test_authority(stem + "ca.crt").issue(stem + "node");
+  tls_config config(files), other_config(files);
+  put(config.content, "troupe.tls-cert", files.certificate);
+  caf::actor_system system(config), other(other_config);
+  auto options = member(1, "1=" + unused.address(), {network_kind::middleman_tls});
+  options.tls = files;
+  options.tls_members = "localhost";
+  const auto node = spawn_replicated<sum>(system, options);
+  ASSERT_TRUE(node.ok()) << node.status();
+  const auto greeter = published_at(other, unused.port, /*tls=*/true);
+  ASSERT_TRUE(greeter);
+  // The greeter answers in order.
+  const auto is_ping_answered = [&] {
+    bool is_answered = false;
+    const caf::scoped_actor self(other);
+    self->send(greeter, caf::tick_atom_v);
+    self->send(greeter, caf::connect_atom_v);
+    self->receive([&](caf::ok_atom) { is_answered = true; },
+                  [](uint64_t, const caf::strong_actor_ptr&, const std::set<std::string>&) {},
+                  caf::after(patience) >> [] { ADD_FAILURE() << "no greeting"; });
+    return is_answered;
+  };
+  EXPECT_FALSE(is_ping_answered());
+  const auto client = connect<sum>(other, {unused.address()},
+                                   {.connect_timeout = patience, .network = options.network});
+  ASSERT_TRUE(client.ok()) << client.status();
+  EXPECT_TRUE(is_ping_answered());
 }
 
 TEST_F(middleman_test, a_program_survives_a_renewal_and_then_uses_the_new_certificate) {

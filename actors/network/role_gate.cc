@@ -42,6 +42,12 @@ void role_gate::on_closed(const caf::actor_addr& connection) {
   if (open.empty()) peers_.erase(connection.node());
 }
 
+bool role_gate::has_role(const caf::node_id& process) {
+  const std::lock_guard lock(mutex_);
+  const auto from = peers_.find(process);
+  return from != peers_.end() && from->second.role;
+}
+
 std::optional<caf::message> role_gate::refusal_of(const caf::node_id& process,
                                                   const caf::message& m) {
   const std::lock_guard lock(mutex_);

@@ -25,6 +25,7 @@ class role_gate final : public compat::proxy {
   absl::StatusOr<std::string> shake_hands(const caf::actor_addr& connection,
                                           const std::string& bytes);
   void on_closed(const caf::actor_addr& connection);
+  bool has_role(const caf::node_id& process);
 
  private:
   struct peer {

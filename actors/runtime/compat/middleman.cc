@@ -6,6 +6,8 @@
 #include "caf/binary_deserializer.hpp"
 #include "caf/defaults.hpp"
 #include "caf/io/middleman.hpp"
+#include "caf/send.hpp"
+#include "caf/system_messages.hpp"
 
 // The module is optional in CAF 1.x. Its header is enough here, so no program has to link it.
 #if !TROUPE_CAF_1 || __has_include("caf/detail/openssl_export.hpp")
@@ -34,6 +36,17 @@ caf::actor middleman_actor_of(caf::actor_system& system, bool tls) {
     return caf::actor_cast<caf::actor>(system.openssl_manager().actor_handle());
 #endif
   return nullptr;
+}
+
+// The actor of CAF 0.17 has no message for it, but takes the notice of an exit from anybody.
+void forget_published(const caf::actor& middleman, [[maybe_unused]] const std::string& host,
+                      [[maybe_unused]] uint16_t port,
+                      [[maybe_unused]] const caf::actor& published) {
+#if TROUPE_CAF_1
+  caf::anon_send(middleman, caf::delete_atom_v, host, port);
+#else
+  caf::anon_send(middleman, caf::down_msg{published.address(), caf::exit_reason::unknown});
+#endif
 }
 
 openssl_settings openssl_settings_of(const caf::actor_system_config& config) {

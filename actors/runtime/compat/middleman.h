@@ -1,6 +1,7 @@
 // CAF's own middleman, for nodes that talk over it (network/middleman_connection.h).
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,10 @@ namespace troupe::compat {
 // The actor that connects and publishes. With `tls` that of CAF's OpenSSL module, or null if the
 // program has not loaded it.
 caf::actor middleman_actor_of(caf::actor_system& system, bool tls);
+
+// Makes that actor forget that it has found `published` at this port. The connection stays open.
+void forget_published(const caf::actor& middleman, const std::string& host, uint16_t port,
+                      const caf::actor& published);
 
 // The settings of CAF's OpenSSL module. The first three are paths of PEM files.
 struct openssl_settings {

@@ -463,6 +463,7 @@ set(troupe_kit_units
     testing/simulator/cluster/orders.cc
     testing/simulator/cluster/rot.cc
     testing/simulator/cluster/scheduler.cc
+    testing/simulator/cluster/step_thread.cc
     testing/simulator/cluster/virtual_threads.cc
     testing/simulator/cluster/watched_storage.cc
     testing/simulator/cluster/world.cc"
@@ -1184,6 +1185,7 @@ set(troupe_headers
   "testing/simulator/cluster/scenario.h"
   "testing/simulator/cluster/scheduler.h"
   "testing/simulator/cluster/site.h"
+  "testing/simulator/cluster/step_thread.h"
   "testing/simulator/cluster/type_ids.h"
   "testing/simulator/cluster/virtual_threads.h"
   "testing/simulator/cluster/watched_groups.h"

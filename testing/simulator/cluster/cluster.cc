@@ -106,6 +106,20 @@ void cluster::assign_new_actors(node_id owner) {
   }
 }
 
+void cluster::let_evaluations_take_time() {
+  scheduler_.allow_spending([](caf::scheduled_actor& actor) {
+    if (std::string_view(actor.name()) != "state_machine") return false;
+    const auto* next = actor.peek_at_next_mailbox_element();
+    return next != nullptr && next->content().match_elements<visit>();
+  });
+}
+
+node_id cluster::running_site() const {
+  const auto actor = scheduler_.last_actor();
+  const auto owner = actor < owners_.size() ? owners_[actor] : node_id();
+  return owner && at(owner).runs(actor) ? owner : node_id();
+}
+
 void cluster::complain(const std::string& what) {
   if (has_main()) return main().rules.complain(what);
   if (!failure_.empty()) return;

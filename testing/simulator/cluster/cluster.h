@@ -91,6 +91,10 @@ class cluster {
   void step(instant limit);
   // The actors that were spawned since the last call belong to this site; 0: to none.
   void assign_new_actors(node_id owner);
+  // From now on, the handlers that a leader evaluates may call scheduler::spend().
+  void let_evaluations_take_time();
+  // For such a handler: the site that runs it, or 0 if its process has ended.
+  node_id running_site() const;
   // The actor is killed at the end.
   void keep(const caf::actor& client) { clients_.push_back(client); }
   // The disk outlives all actors.

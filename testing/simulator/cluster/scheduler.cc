@@ -7,7 +7,9 @@
 #include "actors/node.h"
 #include "caf/actor_registry.hpp"
 #include "caf/local_actor.hpp"
+#include "proto/check.h"
 #include "proto/trace.h"
+#include "testing/simulator/cluster/step_thread.h"
 
 namespace troupe::sim {
 namespace {
@@ -28,6 +30,14 @@ struct scheduler::config : caf::actor_system_config {
   }
 };
 
+// A step that may spend time. While it is suspended, its actor is not among the jobs.
+struct scheduler::long_step {
+  step_thread thread;
+  caf::actor_id actor = 0;
+  std::string_view name;
+  instant resumes_at;
+};
+
 scheduler::scheduler(dice& chance, const setup& also)
     : chance_(chance),
       config_(std::make_unique<config>(also)),
@@ -38,6 +48,9 @@ scheduler::~scheduler() { drain(); }
 void scheduler::drain() {
   paused_.clear();
   slow_.clear();
+  may_spend_ = nullptr;
+  for (auto& step : long_steps_)
+    if (step.thread.has_step()) resume_long_step(step);
   virtual_->drain();
 }
 
@@ -45,6 +58,10 @@ instant scheduler::now() { return virtual_->now(); }
 
 caf::actor_id scheduler::step(instant limit) {
   ++steps_;
+  if (auto* due = due_long_step()) {
+    resume_long_step(*due);
+    return last_actor_;
+  }
   const bool idle = all_quick() ? !virtual_->has_job() : ready().empty();
   if (idle || chance_.chance(impatience_)) {
     move_time(limit);
@@ -74,6 +91,8 @@ bool scheduler::is_busy(caf::scheduled_actor& actor) {
 void scheduler::move_time(instant limit) {
   for (const auto& [id, slow] : slow_)
     if (slow.done && *slow.done > now()) limit = std::min(limit, *slow.done);
+  for (const auto& step : long_steps_)
+    if (step.resumes_at > now()) limit = std::min(limit, step.resumes_at);
   if (const auto due = virtual_->next_timeout(); !due || *due > limit)
     virtual_->set_time(std::max(now(), limit));
   else
@@ -87,17 +106,62 @@ caf::actor_id scheduler::run_one() {
   const auto at = all_quick() ? chance_.below(jobs.size()) : chance_.one_of(may_run);
   const auto chosen = jobs.begin() + static_cast<ptrdiff_t>(at);
   std::rotate(jobs.begin(), chosen, chosen + 1);
-  const auto* actor = actor_of(jobs.front());
+  auto* actor = actor_of(jobs.front());
   const auto id = actor == nullptr ? caf::actor_id(1) : actor->id();
-  const char* name = actor == nullptr ? "?" : actor->name();
-  last_name_ = name;
-  note(id);
-  note(XXH3_64bits(name, std::char_traits<char>::length(name)));
-  TROUPE_SPAN(trace, "step", name << '#' << id << " t=" << now().time_since_epoch().count() / 1000);
-  TROUPE_EVENT(trace) << "runs";
+  note_step(id, actor == nullptr ? "?" : actor->name());
   if (const auto slow = slow_.find(id); slow != slow_.end()) slow->second.done.reset();
-  virtual_->run_once();
+  if (actor != nullptr && may_spend_ && may_spend_(*actor))
+    start_long_step();
+  else
+    run_first_job();
   return id;
+}
+
+void scheduler::note_step(caf::actor_id actor, std::string_view name) {
+  last_actor_ = actor;
+  last_name_ = name;
+  note(actor);
+  note(XXH3_64bits(name.data(), name.size()));
+}
+
+void scheduler::run_first_job() {
+  TROUPE_SPAN(trace, "step",
+              last_name_ << '#' << last_actor_ << " t=" << now().time_since_epoch().count() / 1000);
+  TROUPE_EVENT(trace) << "runs";
+  virtual_->run_once();
+}
+
+void scheduler::start_long_step() {
+  const auto ended =
+      std::ranges::find_if(long_steps_, [](const long_step& s) { return !s.thread.has_step(); });
+  auto& step = ended != long_steps_.end() ? *ended : long_steps_.emplace_back();
+  step.actor = last_actor_;
+  step.name = last_name_;
+  running_ = &step;
+  step.thread.start([this] { run_first_job(); });
+  running_ = nullptr;
+}
+
+void scheduler::spend(duration time) {
+  if (!may_spend_) return;
+  TROUPE_CHECK(running_ != nullptr, "only a step that was allowed to spends time");
+  running_->resumes_at = now() + time;
+  running_->thread.suspend();
+  TROUPE_EVENT(trace) << "goes on at t=" << now().time_since_epoch().count() / 1000;
+}
+
+scheduler::long_step* scheduler::due_long_step() {
+  for (auto& step : long_steps_)
+    if (step.thread.has_step() && step.resumes_at <= now() && !paused_.contains(step.actor))
+      return &step;
+  return nullptr;
+}
+
+void scheduler::resume_long_step(long_step& step) {
+  note_step(step.actor, step.name);
+  running_ = &step;
+  step.thread.resume();
+  running_ = nullptr;
 }
 
 void scheduler::note(uint64_t fact) {

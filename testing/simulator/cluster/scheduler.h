@@ -1,5 +1,5 @@
 // One actor system in which a seed decides every step: which actor handles its next message, and
-// when time moves. There are no threads and no real time.
+// when time moves. Nothing runs in parallel, and there is no real time.
 //
 // A virtual_system holds the actors that have messages. A step picks one of them and lets it
 // handle one message. When no actor has a message, time jumps to the next timeout; sometimes it
@@ -7,6 +7,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -47,6 +48,16 @@ class scheduler {
   using effort = std::function<duration(caf::scheduled_actor&)>;
   void slow_down(caf::actor_id actor, effort next) { slow_[actor] = {std::move(next), {}}; }
 
+  // Chooses the steps that may call spend(), by the actor that is about to run. Each of them costs
+  // two switches between threads.
+  using step_filter = std::function<bool(caf::scheduled_actor&)>;
+  void allow_spending(step_filter allows) { may_spend_ = std::move(allows); }
+  // For a handler: returns when so much time has passed, in which only the other actors go on. From
+  // drain() on, it returns at once.
+  void spend(duration time);
+  // The actor whose step runs, or ran last.
+  caf::actor_id last_actor() const { return last_actor_; }
+
   // How often time moves although actors have messages.
   void set_impatience(double p) { impatience_ = p; }
   // Lets one actor handle one message, or moves time to the next timeout, but never beyond `limit`.
@@ -64,6 +75,7 @@ class scheduler {
 
  private:
   struct config;
+  struct long_step;
 
   struct slow_actor {
     effort next;
@@ -76,12 +88,21 @@ class scheduler {
   bool is_busy(caf::scheduled_actor& actor);
   void move_time(instant limit);
   caf::actor_id run_one();
+  void note_step(caf::actor_id actor, std::string_view name);
+  void run_first_job();
+  void start_long_step();
+  long_step* due_long_step();
+  void resume_long_step(long_step& step);
 
   dice& chance_;
   std::unique_ptr<config> config_;
   std::unique_ptr<compat::virtual_system> virtual_;
   std::set<caf::actor_id> paused_;
   std::map<caf::actor_id, slow_actor> slow_;
+  step_filter may_spend_;
+  std::list<long_step> long_steps_;  // those that have ended are used again
+  long_step* running_ = nullptr;
+  caf::actor_id last_actor_ = 0;
   std::string_view last_name_;
   double impatience_ = 0;
   uint64_t trace_ = 0;

@@ -131,6 +131,8 @@ void site::adopt(caf::actor_id actor) {
   if (is_up_) actors_.push_back(actor);
 }
 
+bool site::runs(caf::actor_id actor) const { return std::ranges::binary_search(actors_, actor); }
+
 void site::observe(caf::actor_id ran, std::string_view name) {
   if (!is_up_) return;
   const auto watched = watched_.find(ran);

@@ -45,7 +45,8 @@ class site {
     is_off_ = true;
   }
   void switch_on() { is_off_ = false; }
-  // Ends the process. The files keep everything that was written, synced or not.
+  // Ends the process. The files keep everything that was written, synced or not. So the recorder
+  // names a handler that was spending time (scheduler.h), although that handler still returns.
   void kill();
   // Ends the process by a power cut. Unsynced writes survive or are lost at random.
   void cut_power();
@@ -106,6 +107,8 @@ class site {
   // storage, the machine and the first membership.
   node_options options_at(const endpoint& at);
   void adopt(caf::actor_id actor);
+  // Whether the actor belongs to the process that is up.
+  bool runs(caf::actor_id actor) const;
   // Must be called after each step of one of the site's actors.
   void observe(caf::actor_id ran, std::string_view name);
   void end();
@@ -161,7 +164,7 @@ class site {
   bool is_up_ = false, is_frozen_ = false, is_stalled_ = false;
   std::map<group_id, std::unique_ptr<replica>> replicas_;
   std::map<caf::actor_id, group_id> watched_;  // servers and leaders
-  std::vector<caf::actor_id> actors_;
+  std::vector<caf::actor_id> actors_;          // sorted
   caf::actor_id disk_actor_ = 0, machine_actor_ = 0;
 };
 

@@ -6,6 +6,7 @@
 //   --hosts                                       hosts of several groups in place of plain nodes
 //   --managed                                     such hosts that manage themselves
 //   --entities                                    with several releases of entities
+//   --backlogs                                    with entities whose handlers take time
 //   --redis                                       with Redis clients
 //   --bank                                        with a replicated actor and its callers
 //   --releases                                    with several releases of such an actor
@@ -16,6 +17,7 @@
 #include <string>
 
 #include "proto/trace.h"
+#include "testing/bank/backlogs.h"
 #include "testing/bank/customers.h"
 #include "testing/bank/edits.h"
 #include "testing/bank/lock_users.h"
@@ -41,7 +43,7 @@ int main(int argc, char** argv) {
       {"--redis", troupe::sim::redis_clients},      {"--bank", troupe::sim::bank_customers},
       {"--transfers", troupe::sim::bank_transfers}, {"--entities", troupe::sim::entity_payments},
       {"--locks", troupe::sim::lock_users},         {"--releases", troupe::sim::program_releases},
-      {"--edits", troupe::sim::edited_releases}};
+      {"--edits", troupe::sim::edited_releases},    {"--backlogs", troupe::sim::entity_backlogs}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {
@@ -66,7 +68,7 @@ int main(int argc, char** argv) {
           stderr,
           "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
           "[--hosts | --managed] [--machines_on_disk | --redis | --bank | --transfers | --locks | "
-          "--entities | --releases | --edits] "
+          "--entities | --backlogs | --releases | --edits] "
           "[--verbose]\n",
           argv[0]);
       return 2;

@@ -219,8 +219,8 @@ class simulation {
     auto hangs = scenario_.disk_hangs ? hang_a_disk() : node_id();
     // A leader waits so long for its disk, if no follower has shown that its own is quicker.
     const duration hung = hangs ? core::timing::slowest_disk : duration(0);
-    const auto limit =
-        scheduler_.now() + time_to_settle + writes_to_settle * scenario_.slowest() + hung;
+    const auto limit = scheduler_.now() + time_to_settle + writes_to_settle * scenario_.slowest() +
+                       hung + scenario_.time_for_backlog;
     const bool works = restart_until(limit, [&] {
       const bool all_up =
           std::ranges::all_of(cluster_.down(), [&](auto id) { return id == hangs; });

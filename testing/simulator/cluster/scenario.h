@@ -21,6 +21,7 @@ struct scenario {
   duration think_max = std::chrono::milliseconds(30);
   size_t padding_max = 100;
   duration trouble = std::chrono::seconds(5);  // how long faults happen
+  duration time_for_backlog{0};  // how much longer the guests may take to finish after that
   // The mean time between two events of a kind; zero: none.
   duration partitions{0}, crashes{0}, disk_faults{0}, wipes{0}, rots{0}, pauses{0}, mistakes{0};
   duration read_errors{0}, bad_blocks{0}, misdirections{0};

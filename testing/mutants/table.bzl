@@ -1160,6 +1160,20 @@ _ENTITIES = [
         edits = [_skip("if (event.is_timer) index.pending[")],
         checks = {"shard": "shard_test.a_timer_that_fails_is_shown_and_repeated_until_it_succeeds_or_is_cancelled"},
     ),
+    dict(
+        name = "handle_all_calls_in_one_evaluation",
+        why = "A backlog outlasts each leader, and stops its shard for good.",
+        file = "actors/replicated/entities/evaluation.cc",
+        edits = [_swap("maker_.take_turn(turns::source::calls, caller)", "!maker_.is_entry_full()")],
+        checks = {"backlogs": "backlogs_test.*"},
+    ),
+    dict(
+        name = "fail_a_call_that_met_two_kills",
+        why = "A call without a bug is lost, although its sender has acted on it.",
+        file = "actors/replicated/entities/incoming_calls.cc",
+        edits = [_before("if (!h.has_failed_by(why::limit) &&", "if (h.is_suspect()) return true;")],
+        checks = {"backlogs": "backlogs_test.*"},
+    ),
 ]
 
 _AREAS = {

@@ -231,6 +231,17 @@ TEST_F(progress_test, many_backlogs_advance_evenly_and_postpone_no_quick_write) 
   for (int key = 0; key < 20; ++key) EXPECT_NEAR(notes_of(std::to_string(key)).size(), 4, 1) << key;
 }
 
+TEST_F(progress_test, slow_keys_take_turns_although_their_front_pauses) {
+  texts waiting;
+  for (const auto* key : {"ann", "bob"})
+    waiting.insert(waiting.end(), 20, to<worker<>>(key, job{"x", 60}));
+  for (int i = 0; i < 15; ++i) {
+    send_again(waiting);
+    write_all({});
+  }
+  EXPECT_NEAR(notes_of("ann").size(), notes_of("bob").size(), 2);
+}
+
 TEST_F(progress_test, a_slow_write_that_keeps_nobody_waiting_is_never_postponed) {
   for (int i = 0; i < 3; ++i) EXPECT_NE(write(to<worker<>>("bob", job{"x", 500})), "postponed");
 }

@@ -43,7 +43,8 @@ class turns {
   instant since_;
   // These have hashes of sources.
   std::set<size_t> backlogs_;
-  std::set<size_t> served_;  // the backlogs that have used up a slice in this round
+  std::set<size_t> served_;   // the backlogs that have used up a slice in this round
+  std::set<size_t> refused_;  // those of them that have asked in this evaluation
 };
 
 }  // namespace troupe::entity_detail

@@ -185,6 +185,10 @@ class EntitiesTest(Cluster):
             self.assertIn(HELD, other.ask(f'add {key} abort'))
             self.assertEqual(other.ask(f'get {key}'), '0')
         self.assertIn(HELD, ctl.run(other.raft_port, 'health')[1])
+        for survivor in filter(runs, self.members):
+            survivor.kill()
+            self.start(survivor)
+        self.assertIn(HELD, other.ask('add fay abort'))
         self.start(crashed)
         nodes.await_until('the end of the hold', lambda: other.ask('add ann') == '1', 60)
 

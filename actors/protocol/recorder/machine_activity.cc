@@ -21,6 +21,12 @@ namespace {
 // succeeded here.
 constexpr uint64_t unproven_bit = 1;
 
+using kept_request = decltype(harmful_requests::newest)::value_type;
+
+// In harmful_requests, a number without that bit is a type of message whose handler is held back.
+uint64_t mark_of_hold(uint32_t type) { return uint64_t{type} << 1; }
+bool is_hold(uint64_t kept) { return kept != 0 && (kept & unproven_bit) == 0; }
+
 core::suspect suspect_of(uint64_t running) {
   if (running == 0) return {};
   return {.fingerprint = running | unproven_bit, .has_succeeded = (running & unproven_bit) == 0};
@@ -141,7 +147,7 @@ machine_activity::interrupted_work machine_activity::take_interrupted(node_id se
   interrupted_work found;
   const bool has_failed = record_.has_failed.exchange(false);
   auto request = suspect_of(record_.fingerprint.exchange(0));
-  recall_harmful(has_failed);
+  found.holds = recall_harmful(has_failed);
   if (record_.work == machine_work::none || record_.work > machine_work::visit) return found;
   if (has_failed)
     TROUPE_EVENT(error) << "in the last run, the state machine failed in " << text();
@@ -162,31 +168,54 @@ machine_activity::interrupted_work machine_activity::take_interrupted(node_id se
 }
 
 void machine_activity::hear(const core::suspect& s) {
-  using std::chrono::system_clock;
-  auto& [until, newest] = recorder_.access().harmful;
   suspects_.hear(s, now_());
   if (s.has_succeeded && record_.interrupted == s.fingerprint) record_.interrupted = 0;
   // A node reports a kill when it starts again, and by then this one may have done the work.
   if (success_slot(s.fingerprint) == s.fingerprint && suspects_.acquit(s.fingerprint, now_()))
     refute(s.fingerprint);
-  const std::pair request(s.fingerprint, s.at);
-  if (s.is == core::suspect::state::returned)
-    std::ranges::replace(newest, request, decltype(request)());
-  if (s.is != core::suspect::state::harmful) return;
-  if (system_clock::now() > until) newest = {};
-  until =
-      std::chrono::floor<std::chrono::seconds>(system_clock::now() + core::suspect_table::lifetime);
-  if (std::ranges::count(newest, request) != 0) return;
-  std::shift_right(newest.begin(), newest.end(), 1);
-  newest.front() = request;
+  const bool has_hold = s.has_crashed && s.type != 0;
+  if (s.is == core::suspect::state::returned) {
+    const kept_request ended(has_hold ? mark_of_hold(s.type) : s.fingerprint, s.at);
+    std::ranges::replace(recorder_.access().harmful.newest, ended, kept_request());
+  } else if (s.is == core::suspect::state::harmful) {
+    remember_harmful(s.fingerprint, s.at);
+    if (has_hold) remember_harmful(mark_of_hold(s.type), s.at);
+  }
 }
 
-// A node that crashes again and again keeps them, however long its restarts take.
-void machine_activity::recall_harmful(bool has_failed) {
+// A request expires, and a hold lasts until it is ended.
+void machine_activity::remember_harmful(uint64_t fingerprint, node_id at) {
+  using std::chrono::system_clock;
+  auto& [until, newest] = recorder_.access().harmful;
+  const kept_request added(fingerprint, at);
+  const auto is_request = [](const auto& kept) { return !is_hold(kept.first); };
+  if (system_clock::now() > until) std::ranges::replace_if(newest, is_request, kept_request());
+  until =
+      std::chrono::floor<std::chrono::seconds>(system_clock::now() + core::suspect_table::lifetime);
+  if (std::ranges::count(newest, added) != 0) return;
+  // It takes the first free place, or else that of the oldest.
+  const auto place = std::find(newest.begin(), newest.end() - 1, kept_request());
+  std::shift_right(newest.begin(), place + 1, 1);
+  newest.front() = added;
+}
+
+// Returns the holds. A node that crashes again and again also keeps the requests, however long its
+// restarts take.
+std::vector<core::suspect> machine_activity::recall_harmful(bool has_failed) {
+  constexpr auto harmful = core::suspect::state::harmful;
   const auto before = std::exchange(recorder_.access().harmful, {});
-  if (!has_failed && std::chrono::system_clock::now() > before.until) return;
-  for (const auto& [fingerprint, node] : std::views::reverse(before.newest))
-    if (fingerprint != 0) hear({node, fingerprint, {}, core::suspect::state::harmful});
+  const bool keeps_requests = has_failed || std::chrono::system_clock::now() <= before.until;
+  std::vector<core::suspect> holds;
+  for (const auto& [kept, node] : std::views::reverse(before.newest)) {
+    if (is_hold(kept)) {
+      remember_harmful(kept, node);
+      const auto type = static_cast<uint32_t>(kept >> 1);
+      holds.push_back({.at = node, .is = harmful, .type = type, .has_crashed = true});
+    } else if (kept != 0 && keeps_requests) {
+      hear({node, kept, {}, harmful});
+    }
+  }
+  return holds;
 }
 
 void machine_activity::forget_suspects() {

@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/command_format.h"
 #include "actors/core/suspect_table.h"
@@ -108,10 +109,12 @@ class machine_activity {
   struct interrupted_work {
     core::entry_range entries = {};
     std::optional<core::suspect> request = {};
+    std::vector<core::suspect> holds = {};  // crashes of members, without their fingerprints
   };
   // Logs what the node's last process left unfinished. Call it once, before any work.
   interrupted_work take_interrupted(node_id self);
 
+  // A crash that has `returned` ends the hold that a restart would recall.
   void hear(const core::suspect& s);
   // Also ends the holds of this process.
   void forget_suspects();
@@ -145,7 +148,8 @@ class machine_activity {
     count_step();
   }
   std::string name_of(uint32_t type) const;
-  void recall_harmful(bool has_failed);
+  void remember_harmful(uint64_t fingerprint, node_id at);
+  std::vector<core::suspect> recall_harmful(bool has_failed);
   std::string look_up_hold(uint32_t type);
   uint64_t& success_slot(uint64_t fingerprint) {
     return successes_[(fingerprint >> 1) % successes_.size()];

@@ -111,6 +111,22 @@ TEST_F(recorder_test, a_restart_forgets_no_harmful_request) {
   EXPECT_TRUE(refuses(restarted));
 }
 
+TEST_F(recorder_test, a_restart_recalls_a_hold_until_its_node_is_back) {
+  const auto holds_after_restart = [this] {
+    return machine_activity(open(), nullptr, [] { return instant(); }).take_interrupted({}).holds;
+  };
+  core::suspect crash{node_id(2), 7, {}, state::harmful, false, 0xfffffff1, true};
+  activity_.hear(crash);
+  open().access().harmful.until -= 1h;
+  holds_after_restart();
+  const auto recalled = holds_after_restart();
+  ASSERT_EQ(recalled.size(), 1);
+  EXPECT_TRUE(recalled[0].type == crash.type && recalled[0].at == crash.at);
+  crash.is = state::returned;
+  activity_.hear(crash);
+  EXPECT_TRUE(holds_after_restart().empty());
+}
+
 TEST_F(recorder_test, a_kill_is_no_evidence_against_work_that_has_succeeded_in_that_process) {
   const machine_activity::scope working(activity_, machine_work::read, {});
   const auto is_suspected_after_kill = [this] {

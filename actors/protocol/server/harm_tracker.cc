@@ -30,9 +30,8 @@ void harm_tracker::on_tick(const tick& t) {
 
 void harm_tracker::renew_holds() {
   auto& holds = *node_.policy->holds;
-  std::erase_if(reported_, [&](const auto& r) {
-    return !awaits_victim(r.first, r.second) || !holds.renew(r.first, now());
-  });
+  for (const auto& [harm, reported] : std::map(reported_))
+    if (!awaits_victim(harm, reported) || !holds.renew(harm, now())) end_hold(harm);
   std::string problem;
   for (const auto& [harm, reported] : reported_)
     if (holds.victim_of(harm.type, now()) == harm.at)
@@ -42,6 +41,11 @@ void harm_tracker::renew_holds() {
   if (!reported_.empty()) next_renewal_.set(self_, now() + handler_holds::lifetime / 8);
 }
 
+void harm_tracker::end_hold(handler_holds::harm h) {
+  reported_.erase(h);
+  self_->send(machine_, handler_news{{.at = h.at, .type = h.type, .has_crashed = true}});
+}
+
 // An early answer proves nothing: a process that has crashed lives on for up to two seconds, and
 // one that hangs repeats its report.
 bool harm_tracker::awaits_victim(handler_holds::harm h, instant reported) {
@@ -49,7 +53,7 @@ bool harm_tracker::awaits_victim(handler_holds::harm h, instant reported) {
   const auto victim = peers_.find(h.at);
   if (!victim) return members().nodes().contains(h.at) && h.at != node_.id;
   ask_peer(victim, status_request{}, [this, h, reported](const status&) {
-    if (reported_.contains(h) && reported_.at(h) == reported) reported_.erase(h);
+    if (reported_.contains(h) && reported_.at(h) == reported) end_hold(h);
   });
   return true;
 }

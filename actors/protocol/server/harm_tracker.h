@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <utility>
 
 #include "actors/core/machine_reports.h"
 #include "actors/protocol/board/problem_slot.h"
@@ -14,7 +15,9 @@ namespace troupe {
 
 class harm_tracker : server_part {
  public:
-  explicit harm_tracker(const server_part& base) : server_part(base) {}
+  // `machine` learns when a hold ends, since its recorder keeps the holds over a restart.
+  harm_tracker(const server_part& base, state_machine_actor machine)
+      : server_part(base), machine_(std::move(machine)) {}
 
   // A report of any member, also of this one.
   void hear(const core::suspect& s);
@@ -22,8 +25,10 @@ class harm_tracker : server_part {
 
  private:
   void renew_holds();
+  void end_hold(handler_holds::harm h);
   bool awaits_victim(handler_holds::harm h, instant reported);
 
+  const state_machine_actor machine_;
   std::map<handler_holds::harm, instant> reported_;  // when each was last reported
   alarm next_renewal_;
   problem_slot problem_{node_.board};

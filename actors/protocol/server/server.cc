@@ -39,7 +39,7 @@ server::server(handle::pointer self, options o)
       state_repairer_(part(), leader_, std::bind_front(&server::install_fetched, this)),
       checker_(part(), options_.machine, [this] { results_.on_equal_states(); }),
       results_(part(), options_.machine),
-      suspects_(part(), std::bind_front(&server::on_machine_state, this)),
+      suspects_(part(), options_.machine, std::bind_front(&server::on_machine_state, this)),
       guard_(part(), options_.seed),
       whereabouts_(part(), [this](const status& s) { return !leader_ && !guard_.on_status(s); }),
       router_(part(), leader_, options_.machine,

@@ -5,9 +5,10 @@
 namespace troupe {
 
 void suspect_reporter::on_news(const handler_news& m) {
+  harms_.hear(m.request);
+  if (m.request.fingerprint == 0) return;  // a hold from before this node's restart
   report_ = std::make_shared<report>(report{m, now() + core::suspect_table::lifetime, {node_.id}});
   send_report();
-  harms_.hear(m.request);
   if (!set_hang(m.hang)) return;
   show_(hang_.empty() ? machine_state() : machine_state{true, hang_, machine_state::cause::hung});
 }

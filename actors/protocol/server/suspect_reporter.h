@@ -17,8 +17,9 @@ namespace troupe {
 
 class suspect_reporter : server_part {
  public:
-  suspect_reporter(const server_part& base, std::function<void(const machine_state&)> show)
-      : server_part(base), show_(std::move(show)), harms_(base) {}
+  suspect_reporter(const server_part& base, state_machine_actor machine,
+                   std::function<void(const machine_state&)> show)
+      : server_part(base), show_(std::move(show)), harms_(base, std::move(machine)) {}
 
   void on_news(const handler_news& m);
   void on_warning(const core::suspect& of_member) { harms_.hear(of_member); }

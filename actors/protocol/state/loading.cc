@@ -13,7 +13,7 @@ machine_state state_machine::on_watch_machine() {
   options_.steps.follow(&activity_);
   watcher_ = self_->current_sender();
   tell(self_, watcher_, news_);
-  if (interrupted_) tell(self_, watcher_, handler_news{*interrupted_});
+  for (const auto& s : recalled_) tell(self_, watcher_, handler_news{s});
   const auto& node = *options_.node;
   activity_.connect(node.policy->holds, [this](core::suspect refuted) {
     refuted.at = options_.node->id;

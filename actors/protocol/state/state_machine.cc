@@ -53,9 +53,10 @@ state_machine::state_machine(handle::pointer self, options o)
           [this] { results_.mark_snapshot(snapshots_.newest()); }) {
   const auto unfinished = activity_.take_interrupted(options_.node->id);
   rules_.doubt(unfinished.entries);
+  recalled_ = unfinished.holds;
   // The failure of a machine that blocks may be that of this node's disk.
-  if (!options_.hosted->blocks()) interrupted_ = unfinished.request;
-  if (interrupted_) activity_.hear(*interrupted_);
+  if (!options_.hosted->blocks() && unfinished.request)
+    activity_.hear(recalled_.emplace_back(*unfinished.request));
   if (const auto why = results_.why_tainted(stored_); !why.empty()) {
     refuse_program(why);
     return;

@@ -146,7 +146,7 @@ class state_machine {
   machine_rules rules_;
   machine_activity activity_;
   std::optional<activity_watch> watch_;
-  std::optional<core::suspect> interrupted_;  // in the last process
+  std::vector<core::suspect> recalled_;  // from the last process, for the server
   replay_check results_;
   log_index results_after_, results_up_to_;  // for the next machine_news
   alarm results_news_;

@@ -201,7 +201,7 @@ entity_failures list_set_aside(const shard_store& store) {
     const auto behind = calls.queues().at(between).size() - 1;
     found.oldest.push_back(
         {agenda_id, store.program().at(to.type).name, to.key,
-         absl::StrCat(next.error, " (sent by '", from.key, "'",
+         absl::StrCat(next.error, " (sent by ", from.key,
                       behind > 0 ? absl::StrCat("; ", behind, " more wait behind it") : "", ")")});
   }
   return found;

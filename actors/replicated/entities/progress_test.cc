@@ -284,7 +284,7 @@ TEST_F(progress_test, a_call_that_has_crashed_a_node_holds_up_only_those_of_its_
   deliver_calls();
   pass_and_deliver(3'600'000);
   ASSERT_EQ(set_aside().count, 1U);
-  EXPECT_TRUE(absl::EndsWith(set_aside().oldest[0].error, "'ann'; 2 more wait behind it)"));
+  EXPECT_TRUE(absl::EndsWith(set_aside().oldest[0].error, "ann; 2 more wait behind it)"));
   propose({own_request::retry_failures{}});
   pass_and_deliver(1);
   EXPECT_EQ(notes_of("bob"), "12223");

@@ -16,7 +16,7 @@ void turns::begin_evaluation() {
   else
     for (const auto asking : refused_) served_.erase(asking);
   refused_.clear();
-  if (backlogs_.size() == max_backlogs) backlogs_.clear(), served_.clear();
+  if (backlogs_.size() == max_backlogs) *this = {};
   if (of_others_.is_cut_short) backlogs_.insert(of_others_.last);
   of_backlogs_ = of_others_ = {};
   running_ = nullptr;

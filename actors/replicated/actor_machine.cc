@@ -265,7 +265,6 @@ void actor_machine::apply_calls(const open_envelope& calls, uint64_t since) {
       const auto entry = parse_entry(bytes);
       if (entry && entry->since > version_) error_if_no_results = too_early(*entry);
       if (!entry || entry->since > version_ || !agenda_.takes_calls()) break;
-      machine_activity::on_entries(at_, at_);  // each call counts as progress
       write(*entry, calls.to_own);
       if (library_.agreed && library_.agreed->retired.contains(entry->id)) library_.retired_at = 0;
       handled.add(id);
@@ -292,7 +291,6 @@ void actor_machine::apply_responses(const open_envelope& responses) {
   for (const auto& [id, bytes] : messages) {
     const auto entry = parse_entry(bytes);
     if (!entry || !agenda_.calls().finish(responses.what.target, id)) continue;
-    machine_activity::on_entries(at_, at_);  // each response counts as progress
     write(*entry, responses.to_own);
     handled.add(id);
   }

@@ -93,6 +93,7 @@ class machine_activity {
     auto* a = current();
     if (a == nullptr) return;
     a->record_.type.store(type, relaxed);
+    a->count_step();
     if (a->types_) a->types_->insert(type);
   }
   static void on_key(std::string_view key);

@@ -97,6 +97,14 @@ TEST_F(recorder_test, a_long_entry_counts_as_time_of_a_replay_and_is_known_to_th
             "entry 7");
 }
 
+TEST_F(recorder_test, each_handler_of_an_entry_counts_as_progress) {
+  const machine_activity::scope working(activity_, machine_work::before_entry, log_index(7));
+  machine_activity::on_handler(1);
+  const auto first_timer = activity_.step();
+  machine_activity::on_handler(1);
+  EXPECT_NE(activity_.step(), first_timer);
+}
+
 TEST_F(recorder_test, a_restart_forgets_no_harmful_request) {
   const auto refuses = [](machine_activity& a) {
     const machine_activity::scope working(a, machine_work::read, {});

@@ -56,6 +56,18 @@ TEST_F(request_intake_test, what_waits_for_the_front_is_bounded_in_bytes) {
   EXPECT_EQ(std::ranges::count(codes_, raft_errc::too_large), 1);
 }
 
+TEST_F(request_intake_test, a_write_gets_its_result_although_every_answer_outlasts_an_attempt) {
+  // Each attempt goes to a server of its own, since a server delays one bundle at a time.
+  auto options = delayed_front([] { return 150ms; });
+  while (options.servers.size() < 20)
+    options.servers.push_back(delayed_front([] { return 150ms; }).servers.front());
+  options.attempt_timeout = 50ms;
+  front_ = front::start(system_, options);
+  write(1);
+  ASSERT_TRUE(run_until([this] { return !codes_.empty(); }));
+  EXPECT_EQ(codes_.front(), raft_errc::none);
+}
+
 TEST_F(request_intake_test, a_front_that_exits_refuses_what_it_has_not_taken) {
   answer_four_callers();
   write(1);

@@ -196,15 +196,26 @@ caf::message_id front::send_attempt(bundle& r, Message m, instant deadline, Then
 
 // -- writes ---------------------------------------------------------------------------------------
 
+// A timeout usually means a lost leader. But behind slow handlers every answer may be late, so from
+// the third attempt on the timeout grows.
 void front::send_writes(bundle& r) {
+  const auto timeout = options_.attempt_timeout * (1 << std::clamp(r.timeouts - 1, 0, 2));
   const uint32_t count = r.items.size() + (has_envelope(r) ? 1 : 0);
   propose m;
   m.commands.add(queue_.bundles(lane::writes).header_for(r, count));
   if (has_envelope(r)) m.commands.add(wrapper_->envelope_for(r.calls));
   m.commands.add_all(r.items);
-  const auto then = [this, number = r.number, server = servers_.position()](
-                        caf::message_id, const outcome& o) { on_write_outcome(number, server, o); };
-  send_attempt(r, std::move(m), clock().now() + options_.attempt_timeout, then);
+  const auto began = clock().now();
+  const auto then = [=, this, number = r.number, server = servers_.position()](caf::message_id,
+                                                                               const outcome& o) {
+    // A server that forwards gives up a little before the timeout.
+    const bool is_late =
+        o.code == raft_errc::outcome_unknown && clock().now() > began + timeout / 2;
+    if (auto* sent = queue_.bundles(lane::writes).find(number); sent != nullptr && is_late)
+      ++sent->timeouts;
+    on_write_outcome(number, server, o);
+  };
+  send_attempt(r, std::move(m), began + timeout, then);
 }
 
 void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {

@@ -43,6 +43,7 @@ class request_queue {
     // reads.
     bool given_up = false;
     uint64_t attempt = 0;  // for reads: the number of attempts so far
+    int timeouts = 0;      // for writes: the attempts that got no answer in time
     frames results;        // for reads, these may arrive over several attempts
   };
   enum lane { writes, reads };

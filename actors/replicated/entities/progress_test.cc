@@ -242,6 +242,17 @@ TEST_F(progress_test, slow_keys_take_turns_although_their_front_pauses) {
   EXPECT_NEAR(notes_of("ann").size(), notes_of("bob").size(), 2);
 }
 
+TEST_F(progress_test, a_backlog_that_always_arrives_behind_the_timers_gets_its_turns) {
+  call("bob", "", std::vector<job>(100, {"x", 60}));
+  now_ += 1;
+  texts waiting(20, to<worker<>>("ann", job{"a", 60}));
+  for (int i = 0; i < 20; ++i) {
+    send_again(waiting);
+    write_all({});
+  }
+  EXPECT_GE(notes_of("ann").size(), 6U);
+}
+
 TEST_F(progress_test, a_slow_write_that_keeps_nobody_waiting_is_never_postponed) {
   for (int i = 0; i < 3; ++i) EXPECT_NE(write(to<worker<>>("bob", job{"x", 500})), "postponed");
 }

@@ -44,7 +44,8 @@ class turns {
   // These have hashes of sources.
   std::set<size_t> backlogs_;
   std::set<size_t> served_;   // the backlogs that have used up a slice in this round
-  std::set<size_t> refused_;  // those of them that have asked in this evaluation
+  std::set<size_t> waiting_;  // those that were cut off, and have had no turn since
+  size_t waits_ = 0;          // evaluations in a row that had time for them
 };
 
 }  // namespace troupe::entity_detail

@@ -340,7 +340,10 @@ class backlog_guests final : public actor_guests, backlog::observer {
     const auto on_tallies = [this, key, is_final = has_all_ended_](const backlog::tallies& found) {
       for (const auto& [stream, tally] : found.by_stream) {
         auto& seen = seen_[key][stream];
-        if (tally.count > seen.count) seen = tally, progress_at_ = now();
+        if (tally.count > seen.count) {
+          seen = tally;
+          progress_at_ = now();
+        }
         check_order(key, stream, tally);
         if (is_final && tally.checksum != expected_[key][stream].checksum)
           complain(absl::StrCat(key, " has not handled each of the ", stream, " exactly once"));
@@ -350,12 +353,22 @@ class backlog_guests final : public actor_guests, backlog::observer {
   }
 
   void check_order(const std::string& key, const std::string& stream, const backlog::tally& tally) {
-    const bool may_be_overtaken =
-        stream == backlog::timer_stream || stream.starts_with(backlog::responses_from(""));
     for (const auto number : tally.overtaken)
-      if (const work_id w{key, stream, number};
-          !may_be_overtaken || kills_in(w) < kills_to_set_aside)
+      if (const work_id w{key, stream, number}; !may_be_overtaken(w))
         complain(text_of(w) + " was overtaken or repeated");
+  }
+
+  // The response to a call that was set aside returns by another way than the earlier responses.
+  bool may_be_overtaken(const work_id& w) const {
+    return std::ranges::any_of(kills_, [&](const auto& entry) {
+      const auto& [killed, kills] = entry;
+      if (kills < kills_to_set_aside) return false;
+      if (killed == w)
+        return w.stream == backlog::timer_stream ||
+               w.stream.starts_with(backlog::responses_from(""));
+      return w.stream == backlog::responses_from(killed.key) &&
+             killed.stream == backlog::calls_from(w.key) && killed.number > w.number;
+    });
   }
 
   // Asks as `ctl failures` does.

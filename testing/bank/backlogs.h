@@ -3,7 +3,8 @@
 // clients. Leaders are killed within handlers, some again and again within the same one.
 //
 // - All committed work ends exactly once and in order. Only a timer or response that was running at
-//   two kills may be overtaken, and only such a write of a client may be refused.
+//   two kills may be overtaken, and only such a write of a client may be refused. The responses
+//   from such a call on may overtake the earlier ones.
 // - No call gets an error, since no handler fails.
 // - Without faults, reads and the writes of other keys are answered in time while a backlog drains.
 // - Work that waits is listed as a failure.

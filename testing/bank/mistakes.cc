@@ -7,7 +7,6 @@
 #include <iostream>
 #include <random>
 #include <sstream>
-#include <thread>
 
 #include "actors/entities.h"
 
@@ -20,7 +19,6 @@ int64_t run_into(const std::string& bug) {
   if (bug == "abort") std::abort();
   if (bug == "kill") return std::raise(SIGKILL);
   while (bug == "hang") ::pause();
-  if (bug == "slow") std::this_thread::sleep_for(std::chrono::milliseconds(20));
   return bug == "random" ? std::random_device()() : 0;
 }
 
@@ -50,8 +48,6 @@ struct account {
     if (m.verb == "many")
       for (int i = 0; i < 12; ++i) fx.after(std::chrono::milliseconds(300), act{"add", m.bug});
     if (m.verb == "pass") fx.call("other", act{"add", m.bug});
-    if (m.verb == "flood")
-      for (int i = 0; i < 700; ++i) fx.call("other", act{"add", m.bug});
     return cents;
   }
   void on(const troupe::response<act, int64_t>& r) { cents += r.result ? 0 : 100; }

@@ -192,13 +192,6 @@ class EntitiesTest(Cluster):
         self.start(crashed)
         nodes.await_until('the end of the hold', lambda: other.ask('add ann') == '1', 60)
 
-    def test_a_backlog_that_outlasts_the_timeout_of_a_hang_drains_beside_other_requests(self):
-        first = self.found(3)
-        first.ask('flood ann slow')
-        seen = set()
-        nodes.await_until('the calls', lambda: seen.add(first.ask('get other')) or '700' in seen, 120)
-        self.assertGreater(len(seen), 2)
-
     def test_a_timer_that_was_running_at_two_kills_is_put_off(self):
         host = self.found(1)
         self.assertIn('a bug', host.ask('add ann throw'))

@@ -1,6 +1,7 @@
 #include "tools/ctl/report/host_health.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -36,14 +37,18 @@ std::string problem_of_replica(const replica_info* own, const replica_info& lead
   return own->problem().empty() ? "" : "reports: " + own->problem();
 }
 
-// Of a group that takes writes. A host that does not answer is reported once, by itself.
+// Of a group that takes writes. A host that does not answer is reported once, by itself. Each
+// problem is named with its first host: only a leader knows some, and no other may hide them.
 std::string problem_of_group(const host_survey& group) {
   const auto& leader = *group.at(group.leader());
   const auto members = members_in(leader);
+  std::set<std::string> named;
+  std::string text;
   for (const auto& [id, member] : members.nodes())
     if (auto why = group.has_answered(id) ? problem_of_replica(group.at(id), leader, id) : "";
-        !why.empty())
-      return absl::StrCat("is degraded: host ", id.value, " ", why);
+        !why.empty() && named.insert(why).second)
+      absl::StrAppend(&text, text.empty() ? "is degraded: host " : "; host ", id.value, " ", why);
+  if (!text.empty()) return text;
   for (const auto& [id, reply] : group.replies)
     if (const auto* r = group.at(id); r != nullptr && is_unrelated(*r, leader))
       return absl::StrCat("is degraded: host ", id.value, " ", unrelated_replica);

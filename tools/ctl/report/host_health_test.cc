@@ -92,6 +92,13 @@ TEST_F(host_health_test, a_group_whose_hosts_are_all_down_is_not_overlooked) {
   EXPECT_TRUE(verdict({"g", "h"}).starts_with("unavailable: 1 of 2 groups")) << verdict({"h"});
 }
 
+TEST_F(host_health_test, the_problem_of_one_replica_hides_no_other) {
+  for (const auto id : {1, 2}) replica(id).set_problem("held");
+  replica(3).set_problem("set aside");
+  EXPECT_TRUE(verdict().ends_with("host 1 reports: held; host 3 reports: set aside\n"))
+      << verdict();
+}
+
 TEST_F(host_health_test, what_a_machine_threw_stays_text) {
   replica(2).set_failure("\x1b[2J");
   EXPECT_TRUE(verdict().ends_with("group g is degraded: host 2 has failed: \\x1b[2J\n"));

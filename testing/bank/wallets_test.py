@@ -1,10 +1,11 @@
 """Three hosts of entities, with pending timers and calls and a failing response, are restarted
-one by one under load. If TROUPE_OLDER names a directory with `wallets` of release 0.5.0, they begin
-with that."""
+one by one under load. If TROUPE_OLDER names a directory with `wallets` of an earlier release, they
+begin with that."""
 
 import json
 import os
 import pathlib
+import re
 import threading
 import unittest
 
@@ -86,7 +87,8 @@ class WalletsTest(unittest.TestCase):
             first.end()
             first.command[0] = FIRST
             log = pathlib.Path(first.start().directory, 'log')
-            nodes.await_until('the refusal', lambda: b'cannot be decoded' in log.read_bytes(), 60)
+            refusal = re.compile(b'cannot be decoded|the data requires cluster version')
+            nodes.await_until('the refusal', lambda: refusal.search(log.read_bytes()), 60)
             first.kill()
         self.replace(first, NEWER)
         paid = str(self.rounds * (len(PAYERS) + 1))

@@ -154,7 +154,7 @@ class UpgradeTest(unittest.TestCase):
         self.check_states(3)
 
     def check_no_way_back(self) -> None:
-        """The older program exits at cluster version 5, and leaves the data intact."""
+        """The older program exits at the newest cluster version, and leaves the data intact."""
         last = self.cluster[-1]
         last.stop()
         last.program, last.flags = f'{OLDER}/node', last.flags[:-1]
@@ -163,6 +163,8 @@ class UpgradeTest(unittest.TestCase):
 
     def test_one_node_after_the_other(self) -> None:
         running = load.Load('upgrade', self.cluster)
+        # Releases before 0.6.0 record none.
+        older_version = self.cluster[0].status().get('newest_cluster_version', 0)
         stop = threading.Event()
         self.addCleanup(stop.set)
         threading.Thread(target=send_all_types, args=(self.cluster, stop), daemon=True).start()
@@ -176,7 +178,8 @@ class UpgradeTest(unittest.TestCase):
             self.check_states(count)
             print(f'{count} of 3 nodes are upgraded', flush=True)
         founding_id = self.await_founding_id()
-        self.assertEqual(self.cluster[0].status()['cluster_version'], 0, 'there was no order')
+        self.assertEqual(self.cluster[0].status()['cluster_version'], older_version,
+                         'there was no order')
         self.check_switch()
         self.check_cluster_version()
         self.check_no_way_back()

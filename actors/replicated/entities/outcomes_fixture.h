@@ -123,7 +123,8 @@ class outcomes_test : public testing::Test {
       commit(decision);
     }
   }
-  texts commit(frames_view entries) {
+  // Applies the entries at both replicas, and returns the bytes of their results.
+  frames apply(frames_view entries) {
     frames results;
     for (auto* replica : {follower_.get(), leader_.get()}) {
       results.clear();
@@ -131,8 +132,11 @@ class outcomes_test : public testing::Test {
       replica->apply(next_, entries, results);
     }
     next_ += entries.size();
+    return results;
+  }
+  texts commit(frames_view entries) {
     texts all;
-    for (const auto result : results) all.push_back(text_of(result));
+    for (const auto result : apply(entries)) all.push_back(text_of(result));
     return all;
   }
   texts write_all(const texts& entries) {

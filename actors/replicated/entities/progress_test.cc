@@ -106,13 +106,7 @@ class progress_test : public outcomes_test {
     const auto began = sample::clock_time;
     const auto logged = evaluate({bytes_of(command)});
     EXPECT_LT(sample::clock_time - began, 3 * machine_activity::time_slice::length);
-    frames results;
-    for (auto* replica : {follower_.get(), leader_.get()}) {
-      results.clear();
-      replica->set_time(now_);
-      replica->apply(next_, logged, results);
-    }
-    next_ += logged.size();
+    const auto results = apply(logged);
     return std::string(*++results.begin());
   }
   // Does what a front does, once.

@@ -7,11 +7,12 @@ import signal
 import subprocess
 import unittest
 
-from testing.process import ctl, nodes, pages, programs
+from testing.process import ctl, nodes, pages, programs, sharding
 
 PROGRAM = 'testing/bank/mistakes'
 REFUSED = 'this request has hung or crashed node'
 HELD = 'is held back'
+load_tests = sharding.load_tests
 
 
 def log_of(member):
@@ -65,9 +66,11 @@ class Cluster(unittest.TestCase):
         self.assertEqual(hung.end(), 1)
 
     def await_one_crash(self, named):
+        """Returns the member that has crashed, and a survivor. That is not the first member, whose
+        next line may still be the answer to the faulty request."""
         crashed, = self.await_log('has crashed in ' + named)
         self.assertEqual(crashed.end(), -signal.SIGABRT)
-        return crashed, self.members[crashed.number % 3]
+        return crashed, next(m for m in self.members[1:] if m is not crashed)
 
 
 class ActorTest(Cluster):

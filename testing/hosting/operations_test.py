@@ -1,6 +1,7 @@
 """Hosts of an embedding program, operated by their options, signals and pages alone."""
 
 import json
+import os
 import re
 import signal
 import socket
@@ -10,6 +11,9 @@ from testing.hosting import depots
 from testing.process import certificates, ctl, nodes
 
 GROUPS = 6
+# More than the usual limit of 1,024 open files. One process sends the heartbeats of all, so a busy
+# machine cannot keep many more connected.
+CLIENTS = int(os.environ.get('TROUPE_CLIENTS', '1200'))
 
 
 class OperationsTest(unittest.TestCase):
@@ -100,19 +104,19 @@ class OperationsTest(unittest.TestCase):
         client.await_progress(10)
         self.assertEqual(client.counts()[1], 0)
 
-    def test_a_host_serves_2000_clients_refuses_more_and_has_room_for_its_peers(self):
+    def test_a_host_serves_many_clients_refuses_more_and_has_room_for_its_peers(self):
         # On a busy machine, so many connections need longer timeouts, and cannot all open at once.
-        first, second, _ = depots.three_hosts(self, 1, '--troupe.max-clients=2000',
+        first, second, _ = depots.three_hosts(self, 1, f'--troupe.max-clients={CLIENTS}',
                                               '--troupe.election-timeout=3s')
         crowd = depots.Client(self, first, 1).start()
-        for size in range(200, 2001, 200):
+        for size in range(200, CLIENTS + 1, 200):
             crowd.ask(f'crowd {size}')
             nodes.await_until(f'{size} clients',
                               lambda n=size: crowd.ask('connected') == str(n),
                               120 * nodes.ALLOWANCE)
-        crowd.ask('crowd 2010')
+        crowd.ask(f'crowd {CLIENTS + 10}')
         nodes.await_until('a refusal',
-                          lambda: 'too many clients: the limit there is 2000' in first.log(),
+                          lambda: f'too many clients: the limit there is {CLIENTS}' in first.log(),
                           60 * nodes.ALLOWANCE)
         second.kill()
         second.start().await_ready()

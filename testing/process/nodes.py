@@ -29,8 +29,8 @@ TIMING = ('--election_timeout_min=300ms', '--election_timeout_max=600ms',
 
 # For tests in which a leader must not give up although the machine is busy for a second, as with
 # values of several MiB.
-PATIENT_ELECTION_TIMEOUT_MAX = 3
-PATIENT = ('--election_timeout_min=1500ms',
+PATIENT_ELECTION_TIMEOUT_MIN, PATIENT_ELECTION_TIMEOUT_MAX = 1.5, 3
+PATIENT = (f'--election_timeout_min={int(1000 * PATIENT_ELECTION_TIMEOUT_MIN)}ms',
            f'--election_timeout_max={PATIENT_ELECTION_TIMEOUT_MAX}s', '--heartbeat_interval=300ms',
            '--sync=never')
 

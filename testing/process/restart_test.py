@@ -9,7 +9,7 @@ from testing.process import load, nodes
 class RestartTest(unittest.TestCase):
 
     def test_rolling_restart_under_load(self):
-        cluster = nodes.three_nodes(self)
+        cluster = nodes.three_nodes(self, *nodes.PATIENT)
         running = load.Load('load', cluster)
         start = time.monotonic()
         nodes.await_until('a second of load', lambda: time.monotonic() > start + 1)
@@ -41,8 +41,8 @@ class RestartTest(unittest.TestCase):
         silence = running.longest_silence(stopped, time.monotonic())
         print(f'{"leader" if leads else "follower"}: ended within {seconds:.3f} s, longest silence '
               f'{silence:.3f} s, slack {slack:.3f} s', flush=True)
-        # The limit is that of an election without a transfer; with one it is much quicker.
-        allowed = nodes.ELECTION_TIMEOUT_MAX * nodes.ALLOWANCE + slack
+        # Without a transfer the election would not begin before this limit.
+        allowed = nodes.PATIENT_ELECTION_TIMEOUT_MIN * nodes.ALLOWANCE + slack
         self.assertLess(silence, allowed)
 
 

@@ -10,11 +10,12 @@ import time
 import unittest
 import urllib.request
 
-from testing.process import certificates, ctl, links, nodes, programs
+from testing.process import certificates, ctl, links, nodes, programs, sharding
 
 NAMES = [f'account-{i}' for i in range(40)]
 FIRST_BALANCE = 1_000_000
 GROUPS = 17  # with the system group
+load_tests = sharding.load_tests
 
 
 class AccountsTest(unittest.TestCase):
@@ -59,6 +60,7 @@ class AccountsTest(unittest.TestCase):
             self.assertEqual(self.hosts[0].ask(f'add {name} {FIRST_BALANCE}'), str(FIRST_BALANCE))
         self.expected = dict.fromkeys(NAMES, FIRST_BALANCE)
         self.errors = []
+        self.seconds_between_payments = 0.2  # without a pause, they would take a whole core
         self.stopping = threading.Event()
         self.payer = threading.Thread(target=self.pay_until_stopped)
         self.payer.start()
@@ -72,7 +74,7 @@ class AccountsTest(unittest.TestCase):
 
     def pay_until_stopped(self):
         host, rng = self.hosts[0], random.Random(1)
-        while not self.stopping.is_set():
+        while not self.stopping.wait(self.seconds_between_payments):
             before = len(host.lines)
             for _ in range(20):
                 payer, payee = rng.choice(NAMES), rng.choice(NAMES)
@@ -186,6 +188,7 @@ class AccountsTest(unittest.TestCase):
         self.await_rest(dict.fromkeys((2, 3, 4), GROUPS))
 
     def test_a_backup_under_load_has_no_half_of_a_payment(self):
+        self.seconds_between_payments = 0
         self.await_payments()
         backup = f'{nodes.make_dir()}/backup'
         code, out, said = ctl.run(self.port, 'backup', backup, timeout=30)

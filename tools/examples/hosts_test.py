@@ -153,9 +153,11 @@ class HostsTest(unittest.TestCase):
         self.begin_anew(restored)
 
     def test_a_survivor_recovers_all_groups_when_the_majority_is_lost(self):
-        first = self.hosts[0]
-        for host in self.hosts[1:]:
-            host.kill()
+        first, second, third = self.hosts
+        # The other two alone may have the earlier writes. This one needs the survivor's disk.
+        third.kill()
+        self.assertEqual(first.ask('add a 0'), '3')
+        second.kill()
         nodes.await_until('the outage', lambda: ctl.run(self.port, 'health', timeout=0.2)[1]
                           .startswith('unavailable: 0 of 16 groups take writes, 1 of 3'), 60)
         self.assertEqual(ctl.run(0, 'recover', self.data(first), '--yes')[0], ctl.REFUSED)

@@ -192,15 +192,22 @@ def folder_cycles(texts: dict[str, str]) -> Iterator[str]:
             yield f'{a} and {b} include each other: see {path} and {uses[b, a]}'
 
 
-def lone_headers(texts: dict[str, str], older: set[str]) -> set[str]:
-    """The new headers that no new source includes, however indirectly."""
+def all_included_by(paths: Iterable[str], texts: dict[str, str]) -> set[str]:
+    """What these files include in quotes, however indirectly."""
     seen: set[str] = set()
-    todo = [path for path in texts if path.endswith('.cc') and path not in older]
+    todo = list(paths)
     while todo:
         included = set(included_by(todo.pop(), texts))
         todo += included - seen
         seen |= included
-    return {path for path in texts if path.endswith('.h')} - older - seen
+    return seen
+
+
+def lone_headers(texts: dict[str, str], older: set[str]) -> set[str]:
+    """The new headers that no new source includes."""
+    sources = [path for path in texts if path.endswith('.cc') and path not in older]
+    headers = {path for path in texts if path.endswith('.h')}
+    return headers - older - all_included_by(sources, texts)
 
 
 _JOINED = re.compile(r'\bas_one\([^[]*\[(.*?)\]', re.DOTALL)

@@ -3,6 +3,9 @@
 `--config=lint` applies it to all that it tests (.bazelrc). What is compiled at once is checked in one
 action, together with the new headers that it includes. The library's older sources are read too, but
 only for errors: other workspaces compile them without precompiled headers, which hide a missing #include.
+
+The output group `lint` has all these checks. `changed_lint` has those of the files that
+`--define=changed_files=` lists (changed_files.py).
 """
 
 load("//tools:as_one.bzl", "PartsInfo")
@@ -34,7 +37,9 @@ def _new_files_impl(_target, ctx):
     own = [file for target in files for file in target.files.to_list()]
     headers, options = cpp_headers_and_options(ctx.rule.attr, own, ctx.fragments.cpp)
     precompiled = [file for file in ctx.files._precompiled if file.extension == "pch"]
+    changed = ",%s," % ctx.var.get("changed_files", "")
     stamps = []
+    changed_stamps = []
     in_library = is_in_library(ctx.label.package) and not ctx.rule.attr.testonly
     for file, parts in _units(files, in_library):
         stamp = ctx.actions.declare_file("%s.new_files/%s" % (ctx.label.name, file.short_path))
@@ -57,7 +62,9 @@ def _new_files_impl(_target, ctx):
             use_default_shell_env = True,
         )
         stamps.append(stamp)
-    return [OutputGroupInfo(lint = depset(stamps))]
+        if any([",%s," % part.short_path in changed for part in parts]):
+            changed_stamps.append(stamp)
+    return [OutputGroupInfo(changed_lint = depset(changed_stamps), lint = depset(stamps))]
 
 new_files = aspect(
     implementation = _new_files_impl,

@@ -115,7 +115,7 @@ TEST_F(elections_test, a_node_that_was_cut_off_comes_back_unnoticed) {
 
 // They could not elect each other, so they made each other no promise.
 TEST_F(elections_test, two_of_five_that_were_cut_off_together_come_back_unnoticed) {
-  for (size_t i = 0; i < seeds_to_run(40); ++i) {
+  for (size_t i = 0; i < cluster_seeds_to_run(40); ++i) {
     play(5, /*seed=*/i + 1);
     for (const auto id : stage_->nodes().ids())
       for (const auto gone : {follower(i % 4), follower((i + 1) % 4)})

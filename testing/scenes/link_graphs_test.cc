@@ -3,7 +3,8 @@
 // them.
 //
 // More seeds:
-//   bazel test //testing:scenes_test --test_filter=link_graphs_test.* --test_env=SEEDS=200000
+//   bazel test //testing/scenes:scenes_test --test_filter=link_graphs_test.*
+//     --test_env=SEEDS=200000
 // One again: the same with --test_env=SEED=42
 #include <cstdlib>
 #include <random>

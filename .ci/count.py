@@ -1,6 +1,6 @@
 """Counts test cases in Bazel's own record of a run, and names those that were skipped.
 
-count.py BAZEL_EXIT_CODE BUILD_EVENT_JSON_FILE...
+count.py BAZEL_EXIT_CODE BUILD_EVENT_JSON_FILE
 """
 
 import dataclasses
@@ -74,6 +74,11 @@ def result_cases(result: dict[str, Any]) -> Cases:
     return found
 
 
+def is_test_of_ci(configured: dict[str, Any]) -> bool:
+    """Bazel also reports the tests that CI only lints."""
+    return 'testSize' in configured and 'long_checks' not in configured.get('tag', [])
+
+
 def count(events: Iterable[dict[str, Any]]) -> Cases:
     """The cases of all test targets.
 
@@ -85,7 +90,7 @@ def count(events: Iterable[dict[str, Any]]) -> Cases:
         ident: Any
         kind, ident = next(iter(event.get('id', {}).items()), ('', {}))
         label = ident.get('label', '') if isinstance(ident, dict) else ''
-        if kind == 'targetConfigured' and 'testSize' in event.get('configured', {}):
+        if kind == 'targetConfigured' and is_test_of_ci(event.get('configured', {})):
             tests.setdefault(label, {})
         elif kind == 'testResult' and 'testResult' in event:
             shard = (ident.get('run'), ident.get('shard'))
@@ -106,16 +111,12 @@ def count(events: Iterable[dict[str, Any]]) -> Cases:
 
 def main() -> int:
     bazel_code = int(sys.argv[1])
-    total = Cases()
-    for path in sys.argv[2:]:
-        try:
-            with open(path, encoding='utf-8') as file:
-                run = count(json.loads(line) for line in file if line.strip())
-        except (OSError, ValueError, ElementTree.ParseError) as error:
-            print(f'count.py: {error}')
-            run = Cases(failed=1)
-        total = Cases(total.passed + run.passed, total.failed + run.failed,
-                      total.skipped + run.skipped)
+    try:
+        with open(sys.argv[2], encoding='utf-8') as file:
+            total = count(json.loads(line) for line in file if line.strip())
+    except (OSError, ValueError, ElementTree.ParseError) as error:
+        print(f'count.py: {error}')
+        total = Cases(failed=1)
     if bazel_code != 0 or total.passed == 0:
         total.failed = max(1, total.failed)  # a build that failed, or nothing tested at all
     for line in sorted(total.skipped):

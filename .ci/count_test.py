@@ -66,20 +66,16 @@ class CountTest(unittest.TestCase):
         program = f'import sys, unittest\n{classes}\nunittest.main()'
         self.record(name, [sys.executable, '-c', program, *options], status)
 
-    def count(self, bazel_code=0, runs=1):
+    def count(self, bazel_code=0):
         events = self.folder / 'events'
         events.write_text(''.join(f'{json.dumps(event)}\n' for event in self.events))
-        run = subprocess.run([sys.executable, '.ci/count.py', str(bazel_code), *[events] * runs],
+        run = subprocess.run([sys.executable, '.ci/count.py', str(bazel_code), events],
                              text=True, stdout=subprocess.PIPE)
         return run.returncode, run.stdout.splitlines()
 
     def test_without_skips(self):
         self.record_python('py', _PASS)
         self.assertEqual(self.count(), (0, ['0 skipped', '1 passed, 0 failed']))
-
-    def test_a_test_counts_once_for_each_run_of_bazel(self):
-        self.record_python('py', _PASS)
-        self.assertEqual(self.count(runs=2), (0, ['0 skipped', '2 passed, 0 failed']))
 
     def test_skips_of_googletest_are_named(self):
         self.record('cc', ['.ci/skipping'])
@@ -115,6 +111,13 @@ class CountTest(unittest.TestCase):
         self.record_python('py', _SOME_SKIP, status='FAILED')
         code, lines = self.count()
         self.assertEqual((code, lines[-2:]), (1, ['2 skipped', '1 passed, 1 failed']))
+
+    def test_a_test_that_did_not_run_fails_unless_it_belongs_to_the_long_checks(self):
+        self.record_python('py', _PASS)
+        for tag, failed in ('long_checks', 0), ('ci', 1):
+            self.events.append({'id': {'targetConfigured': {'label': f'//:{tag}'}},
+                                'configured': {'testSize': 'SMALL', 'tag': [tag]}})
+            self.assertEqual(self.count()[1][-1], f'1 passed, {failed} failed')
 
     def test_a_failed_build_or_no_test_fails_the_run(self):
         self.assertEqual(self.count(), (1, ['0 skipped', '0 passed, 1 failed']))

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Makes a bare Debian with debootstrap, and runs both commands of the README in it, as a user with
-# sudo, on a clone of HEAD. It needs root and about 15 GB.
+# sudo, on a clone of HEAD. Then it runs the other tests. It needs root and about 15 GB.
 #
 # usage: testing/bare_debian.sh 12|13 [DIRECTORY [COMMAND...]]
 #
@@ -61,7 +61,8 @@ serve_a_client() {
 
 run_readme() {
   inside bash -ec "$(declare -f serve_a_client); serve_a_client" || fail "the node does not serve"
-  inside tools/bazel test --keep_going //... || fail "the tests do not pass"
+  inside tools/bazel test --keep_going //... || fail "the usual tests do not pass"
+  inside tools/bazel test --keep_going --test_tag_filters= //... || fail "the other tests do not pass"
   inside bash -c '! tools/bazel version 2>&1 | grep warning:' || fail "tools/bazel warns"
   echo "passed: Debian $release"
 }

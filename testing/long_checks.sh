@@ -1,19 +1,46 @@
 #!/bin/bash
-# Runs the tests in ways that take too long for CI (tools/docs/evidence.md).
+# Runs the checks that take too long for CI (tools/docs/contributing.md).
 #
-# usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz] [gcc] [cmake] [conda] [arm64] [debian]
+# usage: testing/long_checks.sh [all] [upgrade] [asan] [tsan] [debug] [seeds] [fuzz] [gcc] [cmake]
+#                               [conda] [arm64] [debian]
 #
-# The default is the first seven. The others download whole systems; conda needs a CAF 1.x at $CAF_ROOT,
+# The default is the first nine. The others download whole systems; conda needs a CAF 1.x at $CAF_ROOT,
 # and debian needs sudo.
 #
 # FIRST_SEED (default: random) and SEEDS (2000) choose the seeds; FUZZ_SECONDS (300) is for each decoder.
 set -uo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." || exit 1
 
+# Every target that is not manual, also those tagged `long_checks`, and clang-tidy on all new files.
+# The larger crowd of clients needs a machine that is not busy.
+check_all() {
+  tools/bazel test --config=lint //... &&
+    tools/bazel test //testing/hosting:operations_test --test_env=TROUPE_CLIENTS=2000 --test_arg=-kmany_clients
+}
+
+# Builds the programs of the last release, from the history of this tree, into the folder $1.
+build_last_release() (
+  local commit bazel=(tools/bazel --batch --output_base="$scratch/release_output")
+  commit=$(testing/released/last_release.sh) &&
+    git clone --quiet --shared --no-checkout . "$scratch/release" &&
+    cd "$scratch/release" && git checkout --quiet --detach "$commit" || return
+  trap '"${bazel[@]}" clean --expunge' EXIT
+  "${bazel[@]}" build //tools:node //tools:ctl //testing/bank:office //testing/bank:wallets \
+    //tools/examples:hundred_shards &&
+    install -D -t "$1" bazel-bin/{tools/{node/node,ctl/ctl,examples/hundred_shards},testing/bank/{office,wallets}}
+)
+
+# Processes of the last release and of this tree in one cluster.
+check_upgrade() {
+  build_last_release "$scratch/older" &&
+    tools/bazel test --keep_going --test_env=TROUPE_OLDER="$scratch/older" //testing/bank:office_test \
+      //testing/bank:wallets_test //testing/process:upgrade_test //tools/examples:hosts_upgrade_test
+}
+
 # Instrumented tests need more CPU, so fewer of them run at a time. The packages and the fuzzers are
 # built with options of their own.
 run_tests() {
-  tools/bazel test --keep_going --build_tests_only --local_test_jobs=HOST_CPUS "$@" \
+  tools/bazel test --keep_going --build_tests_only --local_test_jobs=HOST_CPUS --test_tag_filters= "$@" \
     -//tools/package/... -//testing/fuzz/... -//testing/mutants/...
 }
 
@@ -70,7 +97,7 @@ check_debian() { sudo testing/bare_debian.sh 12 && sudo testing/bare_debian.sh 1
 scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
-(($# > 0)) || set -- asan tsan debug seeds fuzz gcc cmake
+(($# > 0)) || set -- all upgrade asan tsan debug seeds fuzz gcc cmake
 for name in "$@"; do
   declare -F "check_$name" >/dev/null || { echo "$0: no check is called '$name'" >&2 && exit 2; }
 done

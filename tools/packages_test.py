@@ -63,7 +63,11 @@ class PackagesTest(unittest.TestCase):
         for config in 'asan', 'tsan':
             self.assertEqual(self.installed_by(f'test --config={config} //...'),
                              _FOR_TESTS | {'llvm-19'})
-        self.assertEqual(self.installed_by('test --config=lint //...'), _FOR_TESTS | _FOR_LINT)
+
+    def test_the_linters_are_installed_for_the_configs_that_run_them(self):
+        for config in 'lint', 'ci':
+            self.assertEqual(self.installed_by(f'test --config={config} //...'),
+                             _FOR_TESTS | _FOR_LINT)
 
     def test_other_commands_need_only_bazel_and_the_compilers(self):
         for command in 'clean', 'help test', '--batch help test', '--output_base test clean', '':

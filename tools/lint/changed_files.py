@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 from tools.lint import checks
-from tools.lint.source_tree import listed_in, read, source_files
+from tools.lint.source_tree import listed_in, listed_paths, read, source_files
 
 _RULES = {'tools/lint/clang_tidy.yaml', 'tools/lint/new_file.py', 'tools/lint/own_code_only.cc'}
 # Sources in no target that new_files.bzl visits.
@@ -41,7 +41,7 @@ def changed_since(commit: str, older: set[str]) -> set[str]:
     """Uncommitted changes count too, and so does a file that has left the older files."""
     paths = _git('diff', '-z', '--name-only', '--no-renames', commit, '--')
     paths += _git('ls-files', '-z', '--others', '--exclude-standard')
-    older_then = set(_git('show', f'{commit}:{_OLDER}').split('"')[1::2])
+    older_then = listed_paths(_git('show', f'{commit}:{_OLDER}'))
     return set(paths.split('\0')) | (older_then - older)
 
 

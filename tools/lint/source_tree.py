@@ -33,6 +33,10 @@ def read(path: str) -> str:
         return ''  # a binary file: nothing for these checks
 
 
+def listed_paths(text: str) -> set[str]:
+    """The paths in the text of a .bzl file that lists one on each line."""
+    return set(re.findall(r'^ +"(.+)",$', text, re.MULTILINE))
+
+
 def listed_in(path: str) -> set[str]:
-    """The paths in a .bzl file that lists one on each line."""
-    return set(re.findall(r'^ +"(.+)",$', read(path), re.MULTILINE))
+    return listed_paths(read(path))

@@ -1,7 +1,6 @@
 """with_gcc: has g++ parse the library's units, since users build them with either compiler.
 
 It generates no code, which would take several times as long. `--config=gcc` does.
-The output group `changed_lint` has only the units that `--define=changed_files=` concerns.
 """
 
 load("//tools/lint:cpp_options.bzl", "is_in_library")
@@ -13,19 +12,9 @@ _PARSE = """printf '#include "%s"\\n' $2 |
     touch "$1"
 """
 
-def _has_changed(unit, changed):
-    """A public header is named after its source, but lies in another folder."""
-    for path in changed:
-        folder, _, name = path.rpartition("/")
-        if any([file.dirname == folder or file.basename[:-len("cc")] + "h" == name for file in unit.files]):
-            return True
-    return False
-
 def _impl(ctx):
     all_units = [unit for part in ctx.attr.parts[CmakePartsInfo].units.values() for unit in part]
-    changed = ctx.var.get("changed_files", "").split(",")
     stamps = []
-    changed_stamps = []
     for unit in all_units:
         path = unit.files[0].path
         if not is_in_library(path):
@@ -41,11 +30,6 @@ def _impl(ctx):
             use_default_shell_env = True,
         )
         stamps.append(stamp)
-        if _has_changed(unit, changed):
-            changed_stamps.append(stamp)
-    return [
-        DefaultInfo(files = depset(stamps)),
-        OutputGroupInfo(changed_lint = depset(changed_stamps), lint = depset(stamps)),
-    ]
+    return [DefaultInfo(files = depset(stamps))]
 
 with_gcc = rule(implementation = _impl, attrs = {"parts": attr.label(providers = [CmakePartsInfo])})

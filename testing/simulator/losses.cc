@@ -5,10 +5,7 @@
 #include "actors/protocol/messages/membership_codec.h"
 
 namespace troupe::sim {
-namespace {
 
-// Memberships that may be effective: the last committed one, all later ones in any log, and those
-// of the leaders.
 std::vector<core::membership> in_force(const cluster& c, const world& w) {
   std::vector<core::membership> all;
   const batch* committed = nullptr;
@@ -28,6 +25,8 @@ std::vector<core::membership> in_force(const cluster& c, const world& w) {
     if (const auto* leading = c.leadership_of(id)) all.push_back(leading->members());
   return all;
 }
+
+namespace {
 
 // Whether `id` finds a member, other than `without`, that the others find too.
 bool finds_anybody(const cluster& c, const world& w, const core::membership& m, node_id id,

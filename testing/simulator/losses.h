@@ -10,6 +10,10 @@
 
 namespace troupe::sim {
 
+// Memberships that may be effective: the last committed one, all later ones in any log, and those
+// of the leaders.
+std::vector<core::membership> in_force(const cluster& c, const world& w);
+
 // Members and future members whose disk is not the one that the cluster knows.
 std::set<node_id> lost_members(const world& w, const core::membership& m);
 

@@ -229,8 +229,11 @@ class simulation {
         cluster_.stall_disk(std::exchange(hangs, {}), false);
       return !guests_ || guests_->served();
     });
-    // A change that was under way may have left no quorum without that disk.
-    given_up_ = !works && hangs && look().members.configs() != configs && !can_serve_without(hangs);
+    // A change that was under way may have left no quorum without that disk, even before it
+    // commits.
+    const bool changed = std::ranges::any_of(in_force(cluster_, judge_.seen()),
+                                             [&](const auto& m) { return m.configs() != configs; });
+    given_up_ = !works && hangs && changed && !can_serve_without(hangs);
     if (hangs) cluster_.stall_disk(hangs, false);
     if (given_up_) return;
     if (!works) return give_up("no leader serves although all is well");

@@ -8,9 +8,9 @@
 
 #include <absl/status/status.h>
 
+#include "entities/local_shard.h"
 #include "entity.h"
 #include "replicated.h"
-#include "replicated/entities/local_shard.h"
 #include "tasks.h"
 
 namespace troupe {

@@ -27,9 +27,9 @@
 
 #include <absl/status/statusor.h>
 
+#include "entities/handle_description.h"
+#include "entities/shard.h"
 #include "hosts/host_handle.h"
-#include "replicated/entities/handle_description.h"
-#include "replicated/entities/shard.h"
 #include "replicated_actor.h"
 
 namespace troupe {

@@ -85,12 +85,11 @@ void add_options(caf::config_option_set& custom_options);
 // kInvalidArgument names the option that is wrong or unknown.
 absl::StatusOr<member_options> options_of(const caf::actor_system_config& config);
 
-// A config with prepare_remote and add_options, for `caf_main` or as a base class.
+// A config with prepare_remote and add_options, for `caf_main` or as a base class. Its defaults are
+// those of `tune`, except that CAF keeps its number of threads. The program's own settings win, and
+// with `scheduler.policy` it gets CAF's scheduler.
 struct host_config : caf::actor_system_config {
-  host_config() {
-    prepare_remote(*this);
-    add_options(custom_options_);
-  }
+  host_config();
 };
 
 }  // namespace troupe

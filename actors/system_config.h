@@ -20,7 +20,7 @@ void allow_openssl_renewal(caf::actor_system_config& config);
 
 // For a program whose main work is its nodes. Runs their quick actors in the thread of the
 // sockets (runtime/tuned_scheduler.h), and sets CAF's threads, throughput and polling for low
-// latency. Later settings override these.
+// latency. Later settings override these. A host_config has all of this but the number of threads.
 void tune(caf::actor_system_config& config);
 
 }  // namespace troupe

@@ -9,8 +9,8 @@
 //   troupe::serve_tasks<charge>(host, worker);  // at each host
 #pragma once
 
+#include "entities/outside/task_worker.h"
 #include "entity.h"
-#include "replicated/entities/task_worker.h"
 
 namespace troupe {
 namespace entity_detail {

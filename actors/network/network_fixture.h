@@ -72,6 +72,7 @@ inline server_actor::behavior_type echo(server_actor::pointer self, node_id lead
       [](const snapshot_news&) {},
       [](const machine_news&) {},
       [](const handler_news&) {},
+      [](const standing_query&) { return outcome{}; },
       [](const led&) {},
       [](const adopt&) { return peer_handles{}; },
       [](const handing_over&) {},

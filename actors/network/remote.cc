@@ -63,18 +63,11 @@ void allow_openssl_renewal(caf::actor_system_config& config) {
 
 void tune(caf::actor_system_config& config) {
   runtime::run_quick_actors_in_loop(config);
-  const auto choose = [&](const char* name, size_t value) {
-    put(config.content, compat::setting(name), value);
-  };
+  runtime::set_low_latency(config);
   // CAF starts at least four threads on any machine. More threads than cores only wake each other,
   // but a user's machine may keep one for itself.
-  choose("scheduler.max-threads", std::max(2u, std::thread::hardware_concurrency()));
-  // Without a bound, an actor that always has mail starves the others and their timers.
-  choose("scheduler.max-throughput", 100);
-  // A message from a foreign thread wakes an idle worker in 10 instead of 60 µs.
-  choose("work-stealing.moderate-poll-attempts", 0);
-  // A read takes what there is. By default CAF reads again, only to hear that there is no more.
-  choose("middleman.max-consecutive-reads", 1);
+  put(config.content, compat::setting("scheduler.max-threads"),
+      size_t{std::max(2u, std::thread::hardware_concurrency())});
 }
 
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,

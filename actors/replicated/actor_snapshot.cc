@@ -141,7 +141,7 @@ uint64_t omit_initial_fields(codec::image& state, const codec::schema& of) {
   return fields.size() - offsets.size();
 }
 
-absl::Status load(erased_state& state, std::string_view bytes, bool keeps) {
+absl::Status read_state(erased_state& state, std::string_view bytes, bool keeps) {
   const auto& own = state.description().types;
   const auto reader = state.load(bytes, keeps);
   if (!reader) return absl::FailedPreconditionError(own.state_name + " has no inspect any more");
@@ -185,19 +185,14 @@ absl::Status adopt_library(library_state& library, const program_types& written,
   return check_pending(program, library.asked.pending(), written);
 }
 
-absl::StatusOr<library_state> read_and_restore(erased_state& state, snapshot_source& from) {
-  const auto& own = state.description().types;
-  section_reader rest(from);
-  TROUPE_TRY_LET(auto found, snapshot_layout::read(rest, own));
-  TROUPE_TRY(adopt_library(found.library, found.types, state.description()));
+absl::StatusOr<snapshot_parts> read_parts(const actor_description& program, section_reader& from) {
+  TROUPE_TRY_LET(auto found, snapshot_layout::read(from, program.types));
+  TROUPE_TRY(adopt_library(found.library, found.types, program));
   if (found.state) {
-    TROUPE_TRY_LET(const auto bytes,
-                   convert_state(*std::move(found.state), found.omitted_fields, found.types, own));
-    TROUPE_TRY(load(state, bytes, /*keeps=*/true));
-  } else {
-    TROUPE_TRY(state.restore(rest));
+    TROUPE_TRY_LET(found.state, convert_state(*std::move(found.state), found.omitted_fields,
+                                              found.types, program.types));
   }
-  return std::move(found.library);
+  return snapshot_parts{std::move(found.library), std::move(found.state), from};
 }
 
 }  // namespace
@@ -221,18 +216,25 @@ std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_
   const bool is_large = !image.large_maps.empty();
   const auto omitted = is_large ? 0 : omit_initial_fields(image, schema_in(types.state));
   // A trial load finds an unreadable state now, instead of when a node needs the snapshot.
-  if (const auto loads = load(state, image.bytes, /*keeps=*/false); !loads.ok())
+  if (const auto loads = read_state(state, image.bytes, /*keeps=*/false); !loads.ok())
     throw std::runtime_error(absl::StrCat("it would not load: ", loads.message()));
   if (!is_large)
     return snapshot_layout::with_small_state(library, types, std::move(image.bytes), omitted);
   return snapshot_layout::with_large_state(library, types, snapshot_of_image(std::move(image)));
 }
 
-absl::StatusOr<library_state> restore_into(erased_state& state, snapshot_source& from) {
-  auto library = read_and_restore(state, from);
-  if (!absl::IsFailedPrecondition(library.status())) return library;
+absl::Status read_snapshot(const actor_description& program, snapshot_source& from,
+                           absl::FunctionRef<absl::Status(snapshot_parts)> load) {
+  section_reader rest(from);
+  auto parts = read_parts(program, rest);
+  auto loaded = parts.ok() ? load(*std::move(parts)) : parts.status();
+  if (!absl::IsFailedPrecondition(loaded)) return loaded;
   return absl::FailedPreconditionError(
-      absl::StrCat("this program cannot read the snapshot: ", library.status().message()));
+      absl::StrCat("this program cannot read the snapshot: ", loaded.message()));
+}
+
+absl::Status load_state(erased_state& into, std::string_view bytes) {
+  return read_state(into, bytes, /*keeps=*/true);
 }
 
 std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& asked) {
@@ -244,8 +246,12 @@ std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& aske
     state.save(image);
     digest = digest_of_image(std::move(image), schema.shape());
   }
-  if (!*digest) return nullptr;
-  return std::make_unique<extended_digest>(*std::move(digest), asked.outline());
+  return *digest ? digest_with_agenda(*std::move(digest), asked) : nullptr;
+}
+
+std::unique_ptr<digest_source> digest_with_agenda(std::unique_ptr<digest_source> digest,
+                                                  const agenda& asked) {
+  return std::make_unique<extended_digest>(std::move(digest), asked.outline());
 }
 
 }  // namespace troupe

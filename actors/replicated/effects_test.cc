@@ -113,6 +113,22 @@ struct archive {
   }
 };
 
+// Its handler answers each response with an error.
+struct complainer {
+  using messages = troupe::types<order, count>;
+  using responses = troupe::types<troupe::response<ship, int64_t>>;
+  int64_t settled = 0;
+
+  static void on(const order& m, troupe::effects<complainer>& fx) { fx.call("store", ship{m.n}); }
+  caf::expected<int64_t> on(const troupe::response<ship, int64_t>& /*r*/) {
+    ++settled;
+    return make_error(caf::sec::runtime_error);
+  }
+  int64_t on(const count& /*m*/) const { return settled; }
+
+  friend auto inspect(auto& f, complainer& c) { return TROUPE_FIELDS(f, c.settled); }
+};
+
 }  // namespace office
 
 TROUPE_MESSAGE_TYPES(270, office::print, office::printed, office::order, office::ship,
@@ -263,6 +279,37 @@ TEST_F(effects_test, each_call_and_response_of_a_batch_counts_as_progress_of_the
   ASSERT_EQ(ask(caller, settled), "1000");
   for (auto* of : {&first_, &second_})
     EXPECT_GE(of->leader().extension<machine_steps>().count(), 1000U);
+}
+
+TEST_F(effects_test, a_call_leaves_at_once_however_long_a_busy_actor_has_made_none) {
+  const auto caller = add_nodes<desk>(first_, receiver_)[0];
+  const auto store = add_nodes<desk>(second_, receiver_)[0];
+  for (const auto& node : first_.nodes)
+    ASSERT_EQ(add_call_target(node, "store", store), absl::OkStatus());
+  ask(caller, office::order{1});
+  for (int i = 0; i < 1000; ++i) {
+    pass(5ms);
+    ask(caller, office::order{0});
+  }
+  const auto began = now();
+  ask(caller, office::order{1});
+  run();
+  EXPECT_EQ(ask(store, shipped), "2");
+  EXPECT_LT(now() - began, 1ms);
+}
+
+TEST_F(effects_test, the_error_of_a_responses_handler_delays_no_later_call) {
+  const auto caller = add_nodes<office::complainer>(first_)[0];
+  const auto store = add_nodes<desk>(second_, receiver_)[0];
+  for (const auto& node : first_.nodes)
+    ASSERT_EQ(add_call_target(node, "store", store), absl::OkStatus());
+  ask(caller, office::order{1});
+  pass(1s);
+  for (const auto* expected : {"2", "3"}) {
+    ask(caller, office::order{1});
+    pass(5ms);
+    EXPECT_EQ(ask(caller, settled), expected);
+  }
 }
 
 TEST_F(effects_test, calls_to_an_unknown_target_are_reported_and_wait_for_it) {

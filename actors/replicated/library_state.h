@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "../machine.h"
 #include "actor_feed.h"
 #include "effects/agenda.h"
 #include "idempotency_table.h"
@@ -18,6 +19,20 @@ struct library_state {
   std::optional<agreed_types> agreed = {};
   uint64_t retired_at = 0;  // as in program_requirements
   feed_notes feed = {};
+};
+
+// What the node tells a machine beside its commands.
+struct log_context {
+  log_index at;           // the entry that is being applied, or else the last one
+  uint64_t founding = 0;  // the cluster's id; 0: unknown
+  machine_version version;
+};
+
+// A snapshot whose library_state is read, and converted to this program's types.
+struct snapshot_parts {
+  library_state library;
+  std::optional<std::string> state;  // the program's, if it was saved by `inspect`
+  snapshot_source& rest;             // otherwise its own stream
 };
 
 }  // namespace troupe

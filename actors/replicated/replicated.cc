@@ -14,6 +14,7 @@
 #include "actors/protocol/edge/exit_failure.h"
 #include "actors/protocol/edge/exits.h"
 #include "actors/replicated/api/public_messages.h"
+#include "actors/replicated/connect.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
@@ -143,9 +144,11 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
   return spawn(system, what, start, options.request_timeout, receiver);
 }
 
-absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
-                                   const std::vector<std::string>& addresses,
-                                   const client_options& options, connect_mode mode) {
+absl::StatusOr<front::options> front_options_of_client(caf::actor_system& system,
+                                                       const actor_description& what,
+                                                       const std::vector<std::string>& addresses,
+                                                       const client_options& options,
+                                                       connect_mode mode) {
   TROUPE_TRY(check_names(what));
   TROUPE_TRY(check_prepared(system, options.network, options.tls));
   TROUPE_TRY(check_addresses("addresses", addresses, options.network));
@@ -170,11 +173,13 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
           absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message(),
                        absl::IsUnavailable(s) ? hint_for(options.group) : "", known->failures()));
   o.servers = find_servers();
-  return front::start(system, with_program(what, std::move(o)));
+  return with_program(what, std::move(o));
 }
 
-absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
-                                   const std::string& group, duration timeout, connect_mode mode) {
+absl::StatusOr<front::options> front_options_at_host(const group_host& host,
+                                                     const actor_description& what,
+                                                     const std::string& group, duration timeout,
+                                                     connect_mode mode) {
   TROUPE_TRY(check_names(what));
   TROUPE_TRY(storage::check_group_name(group));
   const auto kind = host.kind_of(group);
@@ -183,7 +188,20 @@ absl::StatusOr<caf::actor> connect(const group_host& host, const actor_descripti
   auto o = front_options_for(host, group, timeout);
   if (!kind && mode == connect_mode::checked)
     TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
-  return front::start(host.system(), with_program(what, std::move(o)));
+  return with_program(what, std::move(o));
+}
+
+absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
+                                   const std::vector<std::string>& addresses,
+                                   const client_options& options, connect_mode mode) {
+  TROUPE_TRY_LET(auto o, front_options_of_client(system, what, addresses, options, mode));
+  return front::start(system, std::move(o));
+}
+
+absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
+                                   const std::string& group, duration timeout, connect_mode mode) {
+  TROUPE_TRY_LET(auto o, front_options_at_host(host, what, group, timeout, mode));
+  return front::start(host.system(), std::move(o));
 }
 
 caf::actor handle_at(raft replica, const actor_description& what) {
@@ -215,14 +233,11 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
 }
 
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode) {
-  if (const auto* router =
-          handle ? dynamic_cast<front_router*>(caf::actor_cast<caf::abstract_actor*>(handle))
+  if (const auto* proxy =
+          handle ? dynamic_cast<front_proxy*>(caf::actor_cast<caf::abstract_actor*>(handle))
                  : nullptr) {
-    auto fronts = router->fronts();
-    for (auto& one : fronts) {
-      TROUPE_TRY_LET(one, with_read_mode(one, mode));
-    }
-    return router->with_fronts(std::move(fronts));
+    TROUPE_TRY_LET(auto other, with_read_mode(proxy->own_front(), mode));
+    return proxy->with_front(std::move(other));
   }
   const auto* first = settings_of(handle);
   if (first == nullptr) return foreign_handle();

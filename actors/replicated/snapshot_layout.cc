@@ -3,6 +3,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/replicated/effects/timer_format.h"
 #include "actors/replicated/types/released_entries.h"
 #include "storage/try.h"
 
@@ -37,7 +38,7 @@ bool load_part(const format_appendix& from, const char* name, auto&& into) {
 // The agenda is stored in three places: those of the releases 0.3.0, 0.4.0 and 0.5.0.
 struct agenda_layout {
   static section_content save_outputs_and_timers(const agenda& a) {
-    return a.timers_.save(codec::encode(std::tie(a.now_, a.last_id_, a.outputs_)));
+    return save_timers(codec::encode(std::tie(a.now_, a.last_id_, a.outputs_)), a.timers_, a.jobs_);
   }
   static bool load_outputs_and_timers(agenda& a, std::string_view bytes) {
     timer_table::timers_by_id timers;

@@ -1,4 +1,4 @@
-// A broker that joins the rounds of the quick actors, if the scheduler is the tuned one of CAF
+// A broker that runs together with the quick actors, if the scheduler is the tuned one of CAF
 // 0.17.
 //
 // CAF wakes the event loop at once for a message from another thread. The loop then preempts the
@@ -18,6 +18,10 @@
 namespace troupe::runtime {
 
 #if TROUPE_CAF_1
+
+inline bool runs_quick_actors_in_loop(caf::actor_system& system) {
+  return compat::loop_for_quick_actors(system) != nullptr;
+}
 
 using loop_broker = compat::broker;
 

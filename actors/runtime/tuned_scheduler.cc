@@ -1,7 +1,52 @@
 #include "actors/runtime/tuned_scheduler.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "actors/runtime/compat/system.h"
+#include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
+
+namespace troupe::runtime {
+namespace {
+
+bool has_chosen_scheduler(const caf::actor_system_config& config) {
+  return get_if(&config.content, compat::setting("scheduler.policy")) != nullptr ||
+         get_or(config, compat::setting("scheduler.enable-profiling"), false);
+}
+
+}  // namespace
+
+// The options are parsed after the config is made, so this decides when the system starts. A second
+// system from the same config finds the module there already.
+void run_quick_actors_in_loop_by_default(caf::actor_system_config& config) {
+  compat::at_start(config, [is_first_system = true](caf::actor_system& system) mutable {
+    // The system's constructor was given a mutable config.
+    auto& parsed = const_cast<caf::actor_system_config&>(system.config());
+    if (!std::exchange(is_first_system, false) || has_chosen_scheduler(parsed)) return;
+    run_quick_actors_in_loop(parsed);
+#if !TROUPE_CAF_1
+    // Of two modules of one kind the last counts, so a scheduler that the program loads itself must
+    // stay behind this one.
+    auto& modules = parsed.module_factories;
+    std::rotate(modules.begin(), modules.end() - 1, modules.end());
+#endif
+  });
+}
+
+void set_low_latency(caf::actor_system_config& config) {
+  const auto choose = [&](const char* name, size_t value) {
+    put(config.content, compat::setting(name), value);
+  };
+  // Without a bound, an actor that always has mail starves the others and their timers.
+  choose("scheduler.max-throughput", 100);
+  // A message from a foreign thread wakes an idle worker in 10 instead of 60 µs.
+  choose("work-stealing.moderate-poll-attempts", 0);
+  // A read takes what there is. By default CAF reads again, only to hear that there is no more.
+  choose("middleman.max-consecutive-reads", 1);
+}
+
+}  // namespace troupe::runtime
 
 #if TROUPE_CAF_1
 
@@ -15,7 +60,6 @@ void troupe::runtime::run_quick_actors_in_loop(caf::actor_system_config& config)
 #include <memory>
 #include <mutex>
 #include <typeinfo>
-#include <utility>
 #include <vector>
 
 #include "actors/runtime/compat/actor.h"

@@ -1,4 +1,4 @@
-// What `tune` changes in CAF's scheduler.
+// What `host_config` and `tune` change in CAF's scheduler.
 #pragma once
 
 #include "caf/fwd.hpp"
@@ -15,5 +15,10 @@ namespace troupe::runtime {
 // their mail from the network is, and their mail from other threads, such as the log store's, comes
 // there too.
 void run_quick_actors_in_loop(caf::actor_system_config& config);
+// The same, unless the config has chosen a scheduler by the time at which its system starts.
+void run_quick_actors_in_loop_by_default(caf::actor_system_config& config);
+
+// Sets CAF's throughput and polling, and not the number of threads. Later settings override these.
+void set_low_latency(caf::actor_system_config& config);
 
 }  // namespace troupe::runtime

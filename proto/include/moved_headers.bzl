@@ -29,14 +29,11 @@ _FOLDERS = [
     ("actors/edge", "actors/protocol/edge", [
         "callbacks.h",
     ]),
-    ("actors/entities", "actors/replicated/entities", [
-        "entity_effects.h",
-        "entity_write.h",
-        "handle_description.h",
+    ("actors/entities", "actors/entities/program", [
         "keys.h",
-        "shard.h",
         "shard_messages.h",
     ]),
+    ("actors/entities", "actors/entities/replica", ["entity_write.h"]),
     ("actors/groups", "actors/hosts", [
         "group_kind.h",
         "host_handle.h",
@@ -64,6 +61,25 @@ _FOLDERS = [
         "usage.h",
         "wire.h",
     ]),
+    ("actors/replicated/entities", "actors/entities", [
+        "entity_check.h",
+        "entity_effects.h",
+        "handle_description.h",
+        "local_shard.h",
+        "shard.h",
+    ]),
+    ("actors/replicated/entities", "actors/entities/handle", ["changes.h"]),
+    ("actors/replicated/entities", "actors/entities/outside", ["task_worker.h"]),
+    ("actors/replicated/entities", "actors/entities/program", [
+        "keys.h",
+        "outcome.h",
+        "shard_messages.h",
+        "shard_program.h",
+    ]),
+    ("actors/replicated/entities", "actors/entities/replica", [
+        "agenda_index.h",
+        "entity_write.h",
+    ]),
     ("actors/server", "actors/protocol/server", [
         "peer_table.h",
         "resolver.h",
@@ -76,3 +92,15 @@ MOVED_HEADERS = {
     for released, present, names in _FOLDERS
     for name in names
 }
+
+def _package_of(path):
+    folder = "/".join(path.split("/")[:2])
+    return folder if folder in ("actors/entities", "actors/replicated") else "actors"
+
+def moved_below(package):
+    """Those of MOVED_HEADERS whose released paths lie in this package, by their names there."""
+    return {
+        released[len(package) + 1:]: present
+        for released, present in MOVED_HEADERS.items()
+        if _package_of(released) == package
+    }

@@ -1,5 +1,6 @@
 #include "testing/bank/actor_guests.h"
 
+#include "actors/entities/handle/key_router.h"
 #include "actors/exactly_once.h"
 #include "actors/replicated/actor_machine.h"
 #include "actors/replicated/typed_front.h"
@@ -65,14 +66,25 @@ std::vector<peer_actor> actor_guests::links_to(const group& g) const {
   return links;
 }
 
+front::options actor_guests::next_front_options(const actor_description& of_client) {
+  const auto attempt_timeout = std::chrono::milliseconds(500) + 5 * where().plan.slowest();
+  return with_program(of_client, {.timeout = std::chrono::hours(1),
+                                  .attempt_timeout = attempt_timeout,
+                                  .session = ++last_session_});
+}
+
 caf::actor actor_guests::open_handle(std::vector<peer_actor> servers,
                                      const actor_description& of_client) {
-  ++last_session_;
-  const auto attempt_timeout = std::chrono::milliseconds(500) + 5 * where().plan.slowest();
-  return keep(front::start(system(), with_program(of_client, {.servers = std::move(servers),
-                                                              .timeout = std::chrono::hours(1),
-                                                              .attempt_timeout = attempt_timeout,
-                                                              .session = last_session_})));
+  auto o = next_front_options(of_client);
+  o.servers = std::move(servers);
+  return keep(front::start(system(), std::move(o)));
+}
+
+caf::actor actor_guests::open_entities(const std::vector<std::vector<peer_actor>>& shards,
+                                       const actor_description& of_client) {
+  auto o = next_front_options(of_client);
+  for (const auto& servers : shards) o.groups.emplace_back(servers, nullptr);
+  return keep(entity_detail::route_by_key(system(), std::move(o), nullptr, of_client.feed));
 }
 
 void actor_guests::attend_new_replicas() {

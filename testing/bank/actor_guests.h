@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/raft.h"
+#include "actors/replicated/sessions/front.h"
 #include "actors/replicated/types/actor_description.h"
 #include "testing/redis/later.h"
 #include "testing/simulator/cluster/cluster.h"
@@ -57,6 +58,10 @@ class actor_guests : public guests {
     return open_handle(links_to(g), of_client);
   }
   caf::actor open_handle(std::vector<peer_actor> servers, const actor_description& of_client);
+  // `shards` has the servers of each.
+  caf::actor open_entities(const std::vector<std::vector<peer_actor>>& shards,
+                           const actor_description& of_client);
+  front::options next_front_options(const actor_description& of_client);
 
   // Repeats a request that a full disk has refused. Any other error is a failure of the seed,
   // unless it is `expected_error`.

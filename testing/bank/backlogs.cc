@@ -9,9 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
+#include "actors/entities/program/shard_requests.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
-#include "actors/replicated/entities/key_router.h"
 #include "actors/replicated/types/own_request.h"
 #include "proto/trace.h"
 #include "testing/bank/actor_guests.h"
@@ -137,8 +137,7 @@ class backlog_guests final : public actor_guests, backlog::observer {
 
   caf::actor_addr connect() {
     const auto& client = entity_detail::handle_description<backlog::worker>::get();
-    std::vector fronts{open_handle(group_of(0), client), open_handle(group_of(1), client)};
-    return keep(entity_detail::route_by_key(std::move(fronts))).address();
+    return open_entities({links_to(group_of(0)), links_to(group_of(1))}, client).address();
   }
 
   void start_clients() override {
@@ -377,7 +376,9 @@ class backlog_guests final : public actor_guests, backlog::observer {
     if (leader == nullptr) return true;
     frames answers;
     leader->machine().query(bytes_of({own_request::failures{}}), answers);
-    leader->machine().query(bytes_of({own_request::set_aside_calls{}}), answers);
+    leader->machine().query(
+        bytes_of({entity_detail::for_shard(entity_detail::shard_request::set_aside_calls)}),
+        answers);
     return std::ranges::any_of(answers, [](std::string_view answer) {
       return value_in_result<entity_failures>(answer).value_or(entity_failures()).count > 0;
     });
@@ -390,7 +391,10 @@ class backlog_guests final : public actor_guests, backlog::observer {
       if (kills < kills_to_park || leader == nullptr || !retried_shards_.insert(shard).second)
         continue;
       TROUPE_EVENT(debug) << "SIM the operator retries the failures of shard " << shard;
-      caf::anon_send(leader->handle().server(), propose{{}, only({own_request::retry_failures{}})});
+      caf::anon_send(
+          leader->handle().server(),
+          propose{{},
+                  only({entity_detail::for_shard(entity_detail::shard_request::retry_failures)})});
       progress_at_ = now();
     }
   }

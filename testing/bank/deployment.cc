@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "actors/command_format.h"
+#include "actors/entities/local_shard.h"
 #include "actors/exactly_once.h"
 #include "actors/replicated/actor_machine.h"
-#include "actors/replicated/entities/local_shard.h"
 #include "proto/trace.h"
 
 namespace troupe::sim {

@@ -5,11 +5,10 @@
 #include <set>
 #include <string>
 
+#include "actors/entities/hosted_shard.h"
+#include "actors/entities/outside/task_courier.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
-#include "actors/replicated/entities/key_router.h"
-#include "actors/replicated/entities/shard_machine.h"
-#include "actors/replicated/entities/task_courier.h"
 #include "testing/bank/deployment.h"
 #include "testing/bank/payment_programs.h"
 #include "testing/bank/side_shards.h"
@@ -55,10 +54,7 @@ class payers final : public actor_guests {
                const std::vector<peer_actor>& second_shard) {
     const auto& client = entity_detail::handle_description<payments::first_release>::get();
     for (auto* handle : {&handle_, &second_handle_})
-      *handle = keep(entity_detail::route_by_key(
-                         {open_handle(first_shard, client), open_handle(second_shard, client)},
-                         nullptr, client.feed))
-                    .address();
+      *handle = open_entities({first_shard, second_shard}, client).address();
     follow(handle_);
   }
 
@@ -155,8 +151,7 @@ class payers final : public actor_guests {
   void begin_side_life(const actor_description& release) {
     if (const auto begun = side_.begin_life(where().nodes, release, backup_); !begun.ok())
       return complain(begun.ToString());
-    for (const auto& node : side_.nodes())
-      attach_task_courier(node, entity_detail::program_of(release), workers_);
+    for (const auto& node : side_.nodes()) attach_task_courier(node, *release.shard, workers_);
     connect({side_.server(0)}, {side_.server(1)});
   }
 
@@ -195,8 +190,7 @@ class payers final : public actor_guests {
           entity_detail::group_of_shard(i),
           [links = links_to(where().nodes.groups().at(i))] { return links; });
     attach_couriers(system(), replica, releases_.program_at(replica.id()), nullptr);
-    attach_task_courier(replica, entity_detail::program_of(releases_.program_at(replica.id())),
-                        workers_);
+    attach_task_courier(replica, *releases_.program_at(replica.id()).shard, workers_);
   }
 
   void change_releases() {

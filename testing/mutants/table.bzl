@@ -15,14 +15,14 @@ def _swap(expression, wrong):
 _ACCEPTOR = "actors/core/acceptor.cc"
 _CANDIDACY = "actors/core/candidacy.cc"
 _DEDUPLICATOR = "actors/replicated/sessions/deduplicator.cc"
-_ENTITY_WRITE = "actors/replicated/entities/entity_write.cc"
+_ENTITY_WRITE = "actors/entities/replica/entity_write.cc"
 _FOUNDING = "actors/core/founding.cc"
 _LEADERSHIP = "actors/core/leadership.cc"
 _LEASE_RULES = "actors/core/lease_rules.cc"
 _MEMBERSHIP_FILE = "actors/core/membership.cc"
 _PLANNER = "actors/hosts/placement/planner.cc"
 _RETRY_RULES = "actors/replicated/sessions/retry_rules.cc"
-_SHARD_STORE = "actors/replicated/entities/shard_store.cc"
+_SHARD_STORE = "actors/entities/replica/shard_store.cc"
 _SEGMENT = "storage/durable/segment.cc"
 _SESSION_TABLE = "actors/replicated/sessions/session_table.cc"
 _SLEEP = "actors/core/sleep.cc"
@@ -957,8 +957,8 @@ _RELEASES = [
     dict(
         name = "keep_the_identity_after_a_restore",
         why = "The target takes new calls for repeats.",
-        file = "actors/replicated/actor_machine.cc",
-        edits = [_before("set_founding(0);", "agenda_.lives().continue_life();")],
+        file = "actors/replicated/library_machine.cc",
+        edits = [_before("context_.founding = 0;", "agenda_.lives().continue_life();")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(
@@ -1072,6 +1072,21 @@ _GROUPS = [
 
 _PLACEMENT = [
     dict(
+        name = "found_a_cluster_without_enough_supporters",
+        why = "Hosts that have met different others found two clusters.",
+        file = "actors/hosts/start/founding.cc",
+        edits = [_swap("supporters >= needed_hosts(met)", "supporters > 0")],
+        checks = {"founding": "founding_test.the_expected_hosts_found_exactly_one_cluster"},
+        in_ci = True,
+    ),
+    dict(
+        name = "found_a_cluster_beside_another_ordered_host",
+        why = "`ctl init` at two hosts founds two clusters.",
+        file = "actors/hosts/start/founding.cc",
+        edits = [_swap("!was_candidate", "false")],
+        checks = {"founding": "founding_test.orders_at_several_hosts_found_exactly_one_cluster"},
+    ),
+    dict(
         name = "replace_a_host_that_is_only_down",
         why = "Each restart of a host would copy all of its replicas.",
         file = _PLANNER,
@@ -1113,14 +1128,14 @@ _ENTITIES = [
     dict(
         name = "let_a_write_overtake_a_postponed_one",
         why = "A sender's requests for one key lose their order.",
-        file = "actors/replicated/entities/evaluation.cc",
+        file = "actors/entities/leader/evaluation.cc",
         edits = [_swap("postponed_.contains(m.to)", "false")],
         checks = {"shard": "outcomes_test.a_full_queue_postpones_only_its_key_until_the_target_has_stalled"},
     ),
     dict(
         name = "handle_a_call_twice_in_one_evaluation",
         why = "A payment arrives twice.",
-        file = "actors/replicated/entities/evaluation.cc",
+        file = "actors/entities/leader/evaluation.cc",
         edits = [_swap("call_results_.contains({batch.source, id})", "false")],
         checks = {"shard": "outcomes_test.a_call_is_handled_once_also_if_its_repetition_shares_the_evaluation"},
     ),
@@ -1129,7 +1144,7 @@ _ENTITIES = [
         why = "A timer would create the entity again.",
         file = _SHARD_STORE,
         edits = [_skip("if (o.erases()) cancel_all_timers(o.entity);")],
-        checks = {"shard": "shard_test.a_timer_that_erases_its_entity_is_its_last_also_after_a_restart"},
+        checks = {"shard": "both_logs/shard_test.a_timer_that_erases_its_entity_is_its_last_also_after_a_restart/outcomes"},
         in_ci = True,
     ),
     dict(
@@ -1137,40 +1152,40 @@ _ENTITIES = [
         why = "An entity could stop any other's timer by guessing its id.",
         file = _ENTITY_WRITE,
         edits = [_swap("shard_.has_timer(self(), id)", "true")],
-        checks = {"shard": "shard_test.an_entity_cancels_only_its_own_timers_and_each_once"},
+        checks = {"shard": "both_logs/shard_test.an_entity_cancels_only_its_own_timers_and_each_once/requests"},
     ),
     dict(
         name = "refuse_a_call_for_a_full_target",
         why = "The calling entity has acted on its call, and cannot try again.",
         file = _ENTITY_WRITE,
         edits = [_swap("!message_.is_from_entity()", "true")],
-        checks = {"shard": "shard_test.a_full_target_refuses_clients_and_delays_timers_but_takes_calls"},
+        checks = {"shard": "request_log_test.a_full_target_refuses_clients_and_delays_timers_but_takes_calls"},
     ),
     dict(
         name = "count_a_large_call_as_one",
         why = "The waiting calls have no bound in bytes.",
-        file = _ENTITY_WRITE,
-        edits = [_swap("size / bytes_per_call", "0")],
-        checks = {"shard": "shard_test.large_calls_fill_their_target_by_their_size_until_they_are_answered"},
+        file = "actors/entities/release_0_5/request_effects.cc",
+        edits = [("if (extra == 0) return;", "if (BUG || extra == 0) return;")],
+        checks = {"shard": "request_log_test.large_calls_fill_their_target_by_their_size_until_they_are_answered"},
     ),
     dict(
         name = "lose_the_id_of_a_repeated_timer",
         why = "A timer that keeps failing could not be cancelled.",
         file = _SHARD_STORE,
         edits = [_skip("if (event.is_timer) index.pending[")],
-        checks = {"shard": "shard_test.a_timer_that_fails_is_shown_and_repeated_until_it_succeeds_or_is_cancelled"},
+        checks = {"shard": "both_logs/shard_test.a_timer_that_fails_is_shown_and_repeated_until_it_succeeds_or_is_cancelled/outcomes"},
     ),
     dict(
         name = "handle_all_calls_in_one_evaluation",
         why = "A backlog outlasts each leader, and stops its shard for good.",
-        file = "actors/replicated/entities/evaluation.cc",
+        file = "actors/entities/leader/evaluation.cc",
         edits = [_swap("maker_.take_turn(turns::source::calls, caller)", "!maker_.is_entry_full()")],
         checks = {"backlogs": "backlogs_test.*"},
     ),
     dict(
         name = "fail_a_call_that_met_two_kills",
         why = "A call without a bug is lost, although its sender has acted on it.",
-        file = "actors/replicated/entities/incoming_calls.cc",
+        file = "actors/entities/leader/incoming_calls.cc",
         edits = [_before("if (!h.has_failed_by(why::limit) &&", "if (h.is_suspect()) return true;")],
         checks = {"backlogs": "backlogs_test.*"},
     ),

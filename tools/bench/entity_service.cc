@@ -22,10 +22,7 @@ struct counter {
 TROUPE_MESSAGE_TYPES(200, add);
 
 struct config : troupe::host_config {
-  config() {
-    troupe::tune(*this);
-    opt_group(custom_options_, "global").add(call, "call", "the address of a host");
-  }
+  config() { opt_group(custom_options_, "global").add(call, "call", "the address of a host"); }
   std::string call;
 };
 

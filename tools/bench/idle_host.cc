@@ -22,10 +22,6 @@ namespace {
 
 constexpr size_t clients = 256;
 
-struct tuned_config : troupe::host_config {
-  tuned_config() { troupe::tune(*this); }
-};
-
 struct writer {
   void next(caf::event_based_actor* self) {
     if (left.empty()) return;
@@ -74,7 +70,7 @@ void print_counts(const troupe::group_host& host) {
 
 }  // namespace
 
-void caf_main(caf::actor_system& system, const tuned_config& config) {
+void caf_main(caf::actor_system& system, const troupe::host_config& config) {
   troupe::trace::verbosity = static_cast<int>(troupe::trace::level::warn);
   const auto host = troupe::start_group_host(system, troupe::options_of(config).value(),
                                              {troupe::kind_of<idle_counter>()});

@@ -228,7 +228,6 @@ int main(int argc, char** argv) {
   }
   troupe::trace::verbosity = static_cast<int>(troupe::trace::level::error);
   troupe::host_config config;
-  troupe::tune(config);
   caf::actor_system system(config);
   if (entities == 0)
     compare_rates(system, args[1]);

@@ -30,6 +30,45 @@ set(troupe_library_units
     actors/core/vote_order.cc
     actors/core/vote_times.cc
     actors/core/window.cc"
+  "actors/entities/entities.cc
+    actors/entities/handle_description.cc
+    actors/entities/hosted_shard.cc
+    actors/entities/local_shard.cc"
+  "actors/entities/handle/change_reader.cc
+    actors/entities/handle/key_router.cc"
+  "actors/entities/leader/due_work.cc
+    actors/entities/leader/evaluation.cc
+    actors/entities/leader/incoming_calls.cc
+    actors/entities/leader/outcome_encoder.cc
+    actors/entities/leader/outcome_maker.cc
+    actors/entities/leader/turns.cc"
+  "actors/entities/machine/shard_accounting.cc
+    actors/entities/machine/shard_evaluator.cc
+    actors/entities/machine/shard_format.cc
+    actors/entities/machine/shard_machine.cc"
+  "actors/entities/outside/entity_import.cc
+    actors/entities/outside/entity_report.cc
+    actors/entities/outside/shard_feed.cc
+    actors/entities/outside/shard_queries.cc
+    actors/entities/outside/shard_tasks.cc
+    actors/entities/outside/task_courier.cc"
+  "actors/entities/program/keys.cc
+    actors/entities/program/shard_program.cc"
+  "actors/entities/release_0_5/request_effects.cc
+    actors/entities/release_0_5/request_machine.cc
+    actors/entities/release_0_5/request_state.cc"
+  "actors/entities/replica/agenda_index.cc
+    actors/entities/replica/change_index.cc
+    actors/entities/replica/entity_memory.cc
+    actors/entities/replica/entity_metrics.cc
+    actors/entities/replica/entity_table.cc
+    actors/entities/replica/entity_write.cc
+    actors/entities/replica/set_aside_table.cc
+    actors/entities/replica/shard_draft.cc
+    actors/entities/replica/shard_snapshot.cc
+    actors/entities/replica/shard_store.cc
+    actors/entities/replica/state_patch.cc
+    actors/entities/replica/task_table.cc"
   "actors/hosts/admin_threads.cc
     actors/hosts/all_groups.cc
     actors/hosts/backup_list.cc
@@ -70,8 +109,8 @@ set(troupe_library_units
     actors/hosts/placement/move_queue.cc
     actors/hosts/placement/move_runner.cc
     actors/hosts/placement/move_steps.cc
-    actors/hosts/placement/owed_replicas.cc
-    actors/hosts/placement/planner.cc"
+    actors/hosts/placement/planner.cc
+    actors/hosts/placement/readiness.cc"
   "actors/hosts/start/founding.cc
     actors/hosts/start/host.cc
     actors/hosts/start/host_join.cc
@@ -204,6 +243,7 @@ set(troupe_library_units
     actors/protocol/messages/wire_snapshot.cc"
   "actors/protocol/recorder/activity_monitor.cc
     actors/protocol/recorder/crash_signals.cc
+    actors/protocol/recorder/harm_record.cc
     actors/protocol/recorder/machine_activity.cc
     actors/protocol/recorder/recorder.cc
     actors/protocol/recorder/replay_check.cc
@@ -247,8 +287,11 @@ set(troupe_library_units
     actors/replicated/actor_machine.cc
     actors/replicated/actor_snapshot.cc
     actors/replicated/description_builder.cc
+    actors/replicated/handler.cc
     actors/replicated/idempotency_table.cc
     actors/replicated/idempotent_handle.cc
+    actors/replicated/library_machine.cc
+    actors/replicated/open_envelope.cc
     actors/replicated/replicated.cc
     actors/replicated/snapshot_layout.cc
     actors/replicated/typed_front.cc"
@@ -269,39 +312,10 @@ set(troupe_library_units
     actors/replicated/effects/courier.cc
     actors/replicated/effects/couriers.cc
     actors/replicated/effects/delivery_loop.cc
+    actors/replicated/effects/job_table.cc
     actors/replicated/effects/output_courier.cc
+    actors/replicated/effects/timer_format.cc
     actors/replicated/effects/timer_table.cc"
-  "actors/replicated/entities/agenda_index.cc
-    actors/replicated/entities/change_index.cc
-    actors/replicated/entities/change_reader.cc
-    actors/replicated/entities/due_work.cc
-    actors/replicated/entities/entities.cc
-    actors/replicated/entities/entity_import.cc
-    actors/replicated/entities/entity_memory.cc
-    actors/replicated/entities/entity_metrics.cc
-    actors/replicated/entities/entity_report.cc
-    actors/replicated/entities/entity_table.cc
-    actors/replicated/entities/entity_write.cc
-    actors/replicated/entities/evaluation.cc
-    actors/replicated/entities/handle_description.cc
-    actors/replicated/entities/incoming_calls.cc
-    actors/replicated/entities/key_router.cc
-    actors/replicated/entities/keys.cc
-    actors/replicated/entities/local_shard.cc
-    actors/replicated/entities/outcome_encoder.cc
-    actors/replicated/entities/outcome_maker.cc
-    actors/replicated/entities/set_aside_table.cc
-    actors/replicated/entities/shard_draft.cc
-    actors/replicated/entities/shard_feed.cc
-    actors/replicated/entities/shard_machine.cc
-    actors/replicated/entities/shard_program.cc
-    actors/replicated/entities/shard_state.cc
-    actors/replicated/entities/shard_store.cc
-    actors/replicated/entities/shard_tasks.cc
-    actors/replicated/entities/state_patch.cc
-    actors/replicated/entities/task_courier.cc
-    actors/replicated/entities/task_table.cc
-    actors/replicated/entities/turns.cc"
   "actors/replicated/json/from_json.cc
     actors/replicated/json/json_form.cc
     actors/replicated/json/json_parser.cc
@@ -311,14 +325,14 @@ set(troupe_library_units
   "actors/replicated/sessions/deduplicator.cc
     actors/replicated/sessions/exactly_once.cc
     actors/replicated/sessions/front.cc
+    actors/replicated/sessions/front_session.cc
     actors/replicated/sessions/reply_queue.cc
     actors/replicated/sessions/request_intake.cc
     actors/replicated/sessions/request_queue.cc
     actors/replicated/sessions/retry_rules.cc
-    actors/replicated/sessions/round_pacer.cc
     actors/replicated/sessions/session_table.cc
-    actors/replicated/sessions/shared_rounds.cc
-    actors/replicated/sessions/snapshot_section.cc"
+    actors/replicated/sessions/snapshot_section.cc
+    actors/replicated/sessions/wave_pacer.cc"
   "actors/replicated/types/agreed_types.cc
     actors/replicated/types/codec.cc
     actors/replicated/types/conversion.cc
@@ -587,6 +601,53 @@ set(troupe_headers
   "actors/core/window.h"
   "actors/cow_map.h"
   "actors/entities.h"
+  "actors/entities/entity_check.h"
+  "actors/entities/entity_effects.h"
+  "actors/entities/handle/change_reader.h"
+  "actors/entities/handle/changes.h"
+  "actors/entities/handle/key_router.h"
+  "actors/entities/handle_description.h"
+  "actors/entities/hosted_shard.h"
+  "actors/entities/leader/due_work.h"
+  "actors/entities/leader/evaluation.h"
+  "actors/entities/leader/incoming_calls.h"
+  "actors/entities/leader/outcome_encoder.h"
+  "actors/entities/leader/outcome_maker.h"
+  "actors/entities/leader/turns.h"
+  "actors/entities/local_shard.h"
+  "actors/entities/machine/shard_accounting.h"
+  "actors/entities/machine/shard_evaluator.h"
+  "actors/entities/machine/shard_format.h"
+  "actors/entities/machine/shard_machine.h"
+  "actors/entities/outside/entity_import.h"
+  "actors/entities/outside/entity_report.h"
+  "actors/entities/outside/shard_feed.h"
+  "actors/entities/outside/shard_queries.h"
+  "actors/entities/outside/shard_tasks.h"
+  "actors/entities/outside/task_courier.h"
+  "actors/entities/outside/task_worker.h"
+  "actors/entities/program/keys.h"
+  "actors/entities/program/outcome.h"
+  "actors/entities/program/shard_messages.h"
+  "actors/entities/program/shard_program.h"
+  "actors/entities/program/shard_requests.h"
+  "actors/entities/release_0_5/request_effects.h"
+  "actors/entities/release_0_5/request_machine.h"
+  "actors/entities/release_0_5/request_state.h"
+  "actors/entities/replica/agenda_index.h"
+  "actors/entities/replica/change_index.h"
+  "actors/entities/replica/entity_memory.h"
+  "actors/entities/replica/entity_metrics.h"
+  "actors/entities/replica/entity_table.h"
+  "actors/entities/replica/entity_write.h"
+  "actors/entities/replica/queue_usage.h"
+  "actors/entities/replica/set_aside_table.h"
+  "actors/entities/replica/shard_draft.h"
+  "actors/entities/replica/shard_snapshot.h"
+  "actors/entities/replica/shard_store.h"
+  "actors/entities/replica/state_patch.h"
+  "actors/entities/replica/task_table.h"
+  "actors/entities/shard.h"
   "actors/entity.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
@@ -631,8 +692,8 @@ set(troupe_headers
   "actors/hosts/placement/move_queue.h"
   "actors/hosts/placement/move_runner.h"
   "actors/hosts/placement/move_steps.h"
-  "actors/hosts/placement/owed_replicas.h"
   "actors/hosts/placement/planner.h"
+  "actors/hosts/placement/readiness.h"
   "actors/hosts/pulses.h"
   "actors/hosts/registry.h"
   "actors/hosts/replica_judge.h"
@@ -832,10 +893,12 @@ set(troupe_headers
   "actors/protocol/messages/wire_vocabulary.h"
   "actors/protocol/recorder/activity_monitor.h"
   "actors/protocol/recorder/crash_signals.h"
+  "actors/protocol/recorder/harm_record.h"
   "actors/protocol/recorder/key_text.h"
   "actors/protocol/recorder/machine_activity.h"
   "actors/protocol/recorder/recorder.h"
   "actors/protocol/recorder/replay_check.h"
+  "actors/protocol/recorder/request_screen.h"
   "actors/protocol/recorder/result_hasher.h"
   "actors/protocol/server/advice.h"
   "actors/protocol/server/candidate.h"
@@ -893,6 +956,7 @@ set(troupe_headers
   "actors/replicated/api/encoded_front.h"
   "actors/replicated/api/json_message.h"
   "actors/replicated/api/public_messages.h"
+  "actors/replicated/connect.h"
   "actors/replicated/description_builder.h"
   "actors/replicated/effects/agenda.h"
   "actors/replicated/effects/call_courier.h"
@@ -904,56 +968,22 @@ set(troupe_headers
   "actors/replicated/effects/couriers.h"
   "actors/replicated/effects/delivery_loop.h"
   "actors/replicated/effects/effects.h"
+  "actors/replicated/effects/job_table.h"
   "actors/replicated/effects/life_table.h"
+  "actors/replicated/effects/news_poller.h"
   "actors/replicated/effects/output_courier.h"
   "actors/replicated/effects/timer_delay.h"
+  "actors/replicated/effects/timer_format.h"
   "actors/replicated/effects/timer_table.h"
-  "actors/replicated/entities/agenda_index.h"
-  "actors/replicated/entities/change_index.h"
-  "actors/replicated/entities/change_reader.h"
-  "actors/replicated/entities/changes.h"
-  "actors/replicated/entities/due_work.h"
-  "actors/replicated/entities/entity_check.h"
-  "actors/replicated/entities/entity_effects.h"
-  "actors/replicated/entities/entity_import.h"
-  "actors/replicated/entities/entity_memory.h"
-  "actors/replicated/entities/entity_metrics.h"
-  "actors/replicated/entities/entity_report.h"
-  "actors/replicated/entities/entity_table.h"
-  "actors/replicated/entities/entity_write.h"
-  "actors/replicated/entities/evaluation.h"
-  "actors/replicated/entities/handle_description.h"
-  "actors/replicated/entities/incoming_calls.h"
-  "actors/replicated/entities/key_router.h"
-  "actors/replicated/entities/keys.h"
-  "actors/replicated/entities/local_shard.h"
-  "actors/replicated/entities/outcome.h"
-  "actors/replicated/entities/outcome_encoder.h"
-  "actors/replicated/entities/outcome_maker.h"
-  "actors/replicated/entities/queue_usage.h"
-  "actors/replicated/entities/set_aside_table.h"
-  "actors/replicated/entities/shard.h"
-  "actors/replicated/entities/shard_draft.h"
-  "actors/replicated/entities/shard_feed.h"
-  "actors/replicated/entities/shard_machine.h"
-  "actors/replicated/entities/shard_messages.h"
-  "actors/replicated/entities/shard_program.h"
-  "actors/replicated/entities/shard_requests.h"
-  "actors/replicated/entities/shard_state.h"
-  "actors/replicated/entities/shard_store.h"
-  "actors/replicated/entities/shard_tasks.h"
-  "actors/replicated/entities/state_patch.h"
-  "actors/replicated/entities/task_courier.h"
-  "actors/replicated/entities/task_table.h"
-  "actors/replicated/entities/task_worker.h"
-  "actors/replicated/entities/turns.h"
   "actors/replicated/handler.h"
   "actors/replicated/idempotency_table.h"
   "actors/replicated/json/json.h"
   "actors/replicated/json/json_form.h"
   "actors/replicated/json/json_parser.h"
   "actors/replicated/json/protobuf_json.h"
+  "actors/replicated/library_machine.h"
   "actors/replicated/library_state.h"
+  "actors/replicated/open_envelope.h"
   "actors/replicated/protobuf.h"
   "actors/replicated/response_maker.h"
   "actors/replicated/sessions/bundle.h"
@@ -961,6 +991,8 @@ set(troupe_headers
   "actors/replicated/sessions/bundle_wrapper.h"
   "actors/replicated/sessions/deduplicator.h"
   "actors/replicated/sessions/front.h"
+  "actors/replicated/sessions/front_options.h"
+  "actors/replicated/sessions/front_session.h"
   "actors/replicated/sessions/idempotent_message.h"
   "actors/replicated/sessions/repeat_log.h"
   "actors/replicated/sessions/reply_queue.h"
@@ -968,11 +1000,10 @@ set(troupe_headers
   "actors/replicated/sessions/request_queue.h"
   "actors/replicated/sessions/retry_queue.h"
   "actors/replicated/sessions/retry_rules.h"
-  "actors/replicated/sessions/round_pacer.h"
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
-  "actors/replicated/sessions/shared_rounds.h"
   "actors/replicated/sessions/snapshot_section.h"
+  "actors/replicated/sessions/wave_pacer.h"
   "actors/replicated/snapshot_layout.h"
   "actors/replicated/struct_check.h"
   "actors/replicated/typed_front.h"
@@ -1227,12 +1258,9 @@ set(troupe_moved_headers
   "actors/edge/callbacks.h=actors/protocol/edge/callbacks.h"
   "actors/edge/intake.h=actors/protocol/edge/intake.h"
   "actors/end_after.h=actors/protocol/messages/end_after.h"
-  "actors/entities/entity_effects.h=actors/replicated/entities/entity_effects.h"
-  "actors/entities/entity_write.h=actors/replicated/entities/entity_write.h"
-  "actors/entities/handle_description.h=actors/replicated/entities/handle_description.h"
-  "actors/entities/keys.h=actors/replicated/entities/keys.h"
-  "actors/entities/shard.h=actors/replicated/entities/shard.h"
-  "actors/entities/shard_messages.h=actors/replicated/entities/shard_messages.h"
+  "actors/entities/entity_write.h=actors/entities/replica/entity_write.h"
+  "actors/entities/keys.h=actors/entities/program/keys.h"
+  "actors/entities/shard_messages.h=actors/entities/program/shard_messages.h"
   "actors/errors.h=actors/protocol/messages/errors.h"
   "actors/extensions.h=actors/protocol/edge/extensions.h"
   "actors/followers.h=actors/protocol/leader/followers.h"
@@ -1269,6 +1297,19 @@ set(troupe_moved_headers
   "actors/peer_table.h=actors/protocol/server/peer_table.h"
   "actors/progress_watch.h=actors/protocol/board/progress_watch.h"
   "actors/replicated/effects.h=actors/replicated/effects/effects.h"
+  "actors/replicated/entities/agenda_index.h=actors/entities/replica/agenda_index.h"
+  "actors/replicated/entities/changes.h=actors/entities/handle/changes.h"
+  "actors/replicated/entities/entity_check.h=actors/entities/entity_check.h"
+  "actors/replicated/entities/entity_effects.h=actors/entities/entity_effects.h"
+  "actors/replicated/entities/entity_write.h=actors/entities/replica/entity_write.h"
+  "actors/replicated/entities/handle_description.h=actors/entities/handle_description.h"
+  "actors/replicated/entities/keys.h=actors/entities/program/keys.h"
+  "actors/replicated/entities/local_shard.h=actors/entities/local_shard.h"
+  "actors/replicated/entities/outcome.h=actors/entities/program/outcome.h"
+  "actors/replicated/entities/shard.h=actors/entities/shard.h"
+  "actors/replicated/entities/shard_messages.h=actors/entities/program/shard_messages.h"
+  "actors/replicated/entities/shard_program.h=actors/entities/program/shard_program.h"
+  "actors/replicated/entities/task_worker.h=actors/entities/outside/task_worker.h"
   "actors/replicator.h=actors/protocol/leader/replicator.h"
   "actors/roster.h=actors/core/roster.h"
   "actors/route.h=actors/protocol/messages/route.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "actors/hosts/placement/owed_replicas.h"
+#include "actors/hosts/placement/readiness.h"
 
 namespace troupe::planning {
 namespace {
@@ -46,7 +46,7 @@ proto::Announcement::Move to_proto(const replica_move& m) {
 
 proto::Announcement announcement_of(const pass_result& pass, instant now) {
   proto::Announcement news;
-  auto awaited = what_hosts_await(pass.seen.cluster, pass.next, pass.is_paused);
+  auto awaited = why_hosts_are_unready(pass.seen.cluster, pass.next, pass.is_paused);
   for (const auto& [id, count] : pass.seen.counts)
     (*news.add_hosts() = count).set_awaits(awaited[id]);
   if (!pass.groups.missing.empty())

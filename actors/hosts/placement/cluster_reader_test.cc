@@ -5,7 +5,7 @@
 #include "actors/hosts/all_groups.h"
 #include "actors/hosts/placement/cluster_map_machine.h"
 #include "actors/hosts/placement/group_records.h"
-#include "actors/hosts/placement/owed_replicas.h"
+#include "actors/hosts/placement/readiness.h"
 #include "actors/protocol/messages/membership_proto.h"
 
 namespace troupe::planning {
@@ -87,7 +87,7 @@ TEST_F(cluster_reader_test, a_new_host_waits_while_a_group_lacks_a_replica_anywh
   known_[node_id(4)] = "d";
   survey_.replies[node_id(4)];
   const auto awaited = [this] {
-    return what_hosts_await(read_after(0s).cluster, {}, false)[node_id(4)];
+    return why_hosts_are_unready(read_after(0s).cluster, {}, false)[node_id(4)];
   };
   EXPECT_EQ(awaited(), "");
   survey_.replies.erase(node_id(3));
@@ -96,19 +96,19 @@ TEST_F(cluster_reader_test, a_new_host_waits_while_a_group_lacks_a_replica_anywh
 
 TEST_F(cluster_reader_test, the_first_groups_name_what_they_really_wait_for) {
   proto::Announcement news;
-  EXPECT_EQ(what_first_groups_await(news, 2), "this host hears no planner");
+  EXPECT_EQ(why_new_cluster_is_unready(news, 2), "this host hears no planner");
   news.set_planner(1);
   for (const uint64_t id : {1, 2}) {
     news.add_hosts()->set_id(id);
     news.mutable_hosts()->rbegin()->set_state("up");
   }
-  EXPECT_EQ(what_first_groups_await(news, 2), "");
-  EXPECT_EQ(what_first_groups_await(news, 3), "the planner has seen 2 of the 3 expected hosts");
+  EXPECT_EQ(why_new_cluster_is_unready(news, 2), "");
+  EXPECT_EQ(why_new_cluster_is_unready(news, 3), "the planner has seen 2 of the 3 expected hosts");
   news.mutable_hosts(1)->set_awaits("does not reach host 1");
-  EXPECT_EQ(what_first_groups_await(news, 2), "host 2 waits: does not reach host 1");
+  EXPECT_EQ(why_new_cluster_is_unready(news, 2), "host 2 waits: does not reach host 1");
   news.mutable_hosts(0)->set_awaits("g has too few replicas");
   news.add_stuck()->set_why("host 2 does not reach host 1");
-  EXPECT_EQ(what_first_groups_await(news, 2),
+  EXPECT_EQ(why_new_cluster_is_unready(news, 2),
             "host 1 waits: g has too few replicas; stuck: host 2 does not reach host 1");
 }
 

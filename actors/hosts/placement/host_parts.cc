@@ -6,8 +6,8 @@
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/host_caller.h"
 #include "actors/hosts/placement/cluster_map_machine.h"
-#include "actors/hosts/placement/owed_replicas.h"
 #include "actors/hosts/placement/planner.h"
+#include "actors/hosts/placement/readiness.h"
 #include "actors/hosts/routing.h"
 
 namespace troupe::planning {
@@ -78,8 +78,8 @@ std::string host_parts::why_unfounded() const {
   }
   if (!announcement || expect_hosts == 0) return "";
   if (replicas->count_records() > (replicas->find(system_group) ? 1 : 0)) return "";
-  return what_first_groups_await(announcement->get(threads->now()).value_or(proto::Announcement()),
-                                 expect_hosts);
+  return why_new_cluster_is_unready(
+      announcement->get(threads->now()).value_or(proto::Announcement()), expect_hosts);
 }
 
 std::string host_parts::why_unplaced() const {

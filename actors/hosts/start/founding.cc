@@ -12,38 +12,50 @@ void founding::on_cluster_seen() {
   choice_.clear();
 }
 
-// A silent host may have a cluster, or may meet others. So most must answer.
-std::string founding::on_meeting(meeting met) {
+founding::verdict founding::on_meeting(meeting met) {
   if (has_seen_cluster_ && !is_ordered_)
-    return "the hosts that had a cluster do not answer any more; if it is gone, run `ctl init`";
-  // The others can have seen the choice only if it was made before this round.
+    return {.why_not =
+                "the hosts that had a cluster do not answer any more; if it is gone, run "
+                "`ctl init`"};
   const bool was_candidate = choice_ == address_;
   met.choices[address_] = choice_;
   // An order overrides the choice of a founder that does not answer.
   for (auto& [host, choice] : met.choices)
     if (is_ordered_ && !met.choices.contains(choice)) choice.clear();
   choice_ = met.choices[address_];
-  const auto needed = std::max(expected_, met.addresses / 2 + 1);
-  choose(met, expected_ != 0 && met.choices.size() >= needed);
-  const auto count = [&](const std::string& choice) -> size_t {
-    return std::ranges::count_if(met.choices,
-                                 [&](const auto& host) { return host.second == choice; });
-  };
-  const bool has_no_rival = count(address_) + count("") == met.choices.size();
-  if (was_candidate && choice_ == address_ &&
-      (is_ordered_ ? has_no_rival : count(address_) >= needed))
-    return "";
+  choose(met);
+  if (is_elected_founder(met, was_candidate)) return {.founds = true};
+  return {.why_not = why_waiting(met)};
+}
+
+// A silent host may have a cluster, or may meet others. So most must answer.
+size_t founding::needed_hosts(const meeting& met) const {
+  return std::max(expected_, met.addresses / 2 + 1);
+}
+
+// The rule that founds a cluster. The others can have seen that this host is a candidate only if it
+// was one before the scan. After an order it needs no supporters, but no host may support another.
+bool founding::is_elected_founder(const meeting& met, bool was_candidate) const {
+  if (!was_candidate || choice_ != address_) return false;
+  size_t supporters = 0, opponents = 0;
+  for (const auto& [host, choice] : met.choices)
+    if (!choice.empty()) ++(choice == address_ ? supporters : opponents);
+  if (is_ordered_) return opponents == 0;
+  return supporters >= needed_hosts(met);
+}
+
+std::string founding::why_waiting(const meeting& met) const {
   if (!choice_.empty())
     return absl::StrCat("the host at ", choice_,
                         " is to found the cluster; if it is gone, run `ctl init`");
   if (expected_ == 0) return "no host of `join` has a cluster; `ctl init` founds one";
-  return absl::StrCat(met.choices.size(), " of the ", needed,
+  return absl::StrCat(met.choices.size(), " of the ", needed_hosts(met),
                       " hosts that found a cluster have met");
 }
 
 // A choice changes only to a lower address. So a founder that has chosen a lower one than its own
 // never founds, and its supporters may follow it.
-void founding::choose(const meeting& met, bool are_enough) {
+void founding::choose(const meeting& met) {
   if (!choice_.empty() && choice_ != address_) {
     const auto founder = met.choices.find(choice_);
     if (founder != met.choices.end() && !founder->second.empty())
@@ -52,6 +64,7 @@ void founding::choose(const meeting& met, bool are_enough) {
   }
   for (const auto& [host, choice] : met.choices)
     if (!choice.empty() && (choice_.empty() || choice < choice_)) choice_ = choice;
+  const bool are_enough = expected_ != 0 && met.choices.size() >= needed_hosts(met);
   if (choice_.empty() && (is_ordered_ || are_enough))
     choice_ = is_ordered_ ? address_ : met.choices.begin()->first;
 }

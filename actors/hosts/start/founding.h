@@ -13,10 +13,15 @@ namespace troupe {
 
 class founding {
  public:
-  // What the hosts of `join` have answered to one round of questions.
+  // What the hosts of `join` have answered to one scan (join_scanner.h).
   struct meeting {
     std::map<std::string, std::string> choices;  // of those that wait, by their addresses
     size_t addresses = 0;  // how many hosts `join` leads to, whether they answer or not
+  };
+
+  struct verdict {
+    bool founds = false;       // this host must found the cluster now
+    std::string why_not = {};  // for people
   };
 
   // `expected` is as in host_management.
@@ -29,12 +34,14 @@ class founding {
   void on_order() { is_ordered_ = true; }
   // From now on only an order makes this host a founder, even if that cluster falls silent.
   void on_cluster_seen();
-  // For a round in which no host had a cluster. Returns what this host waits for, or an empty text
-  // if it must found the cluster now.
-  std::string on_meeting(meeting met);
+  // For a scan in which no host had a cluster.
+  verdict on_meeting(meeting met);
 
  private:
-  void choose(const meeting& met, bool are_enough);
+  size_t needed_hosts(const meeting& met) const;
+  void choose(const meeting& met);
+  bool is_elected_founder(const meeting& met, bool was_candidate) const;
+  std::string why_waiting(const meeting& met) const;
 
   const std::string address_;
   const size_t expected_;

@@ -33,7 +33,7 @@ size_t founders_after(uint64_t seed, size_t count, size_t expected, size_t order
       h.met.choices[std::to_string(h.asked)] = other.rules.choice();
     if (++h.asked < count) continue;
     h.met.addresses = std::exchange(h.asked, 0);
-    h.has_founded = h.rules.on_meeting(std::exchange(h.met, {})).empty();
+    h.has_founded = h.rules.on_meeting(std::exchange(h.met, {})).founds;
     founders += h.has_founded ? 1 : 0;
   }
   return founders;
@@ -54,10 +54,10 @@ TEST(founding_test, orders_at_several_hosts_found_exactly_one_cluster) {
 TEST(founding_test, only_an_order_replaces_a_founder_that_has_fallen_silent) {
   founding rules("b", 2);
   const founding::meeting without_a{{{"c", "a"}}, 3};
-  for (int i = 0; i < 3; ++i) EXPECT_NE(rules.on_meeting(without_a), "");
+  for (int i = 0; i < 3; ++i) EXPECT_FALSE(rules.on_meeting(without_a).founds);
   rules.on_order();
   rules.on_meeting(without_a);
-  EXPECT_EQ(rules.on_meeting(without_a), "");
+  EXPECT_TRUE(rules.on_meeting(without_a).founds);
 }
 
 TEST(founding_test, too_few_hosts_and_hosts_without_an_order_found_nothing) {
@@ -68,10 +68,10 @@ TEST(founding_test, too_few_hosts_and_hosts_without_an_order_found_nothing) {
 TEST(founding_test, a_host_that_has_seen_a_cluster_founds_another_only_on_an_order) {
   founding rules("a", 1);
   rules.on_cluster_seen();
-  for (int i = 0; i < 3; ++i) EXPECT_NE(rules.on_meeting({}), "");
+  for (int i = 0; i < 3; ++i) EXPECT_FALSE(rules.on_meeting({}).founds);
   rules.on_order();
   rules.on_meeting({});
-  EXPECT_EQ(rules.on_meeting({}), "");
+  EXPECT_TRUE(rules.on_meeting({}).founds);
 }
 
 }  // namespace

@@ -57,17 +57,17 @@ class newcomer {
   }
 
  private:
-  absl::StatusOr<admission> try_to_found(const join_scanner::round& found) {
+  absl::StatusOr<admission> try_to_found(const join_scanner::answers& found) {
     founding::meeting met{.addresses = found.addresses};
     for (const auto& [address, reply] : found.newcomers)
       met.choices[address] = reply.newcomer().founder();
-    if (const auto why = founding_.on_meeting(std::move(met)); !why.empty())
-      return absl::UnavailableError(why);
+    if (const auto verdict = founding_.on_meeting(std::move(met)); !verdict.founds)
+      return absl::UnavailableError(verdict.why_not);
     TROUPE_EVENT(info) << "this host founds a new cluster";
     return admission{id_ ? id_ : node_id(1), cluster_map_with_id(storage::draw_incarnation())};
   }
 
-  absl::StatusOr<admission> try_to_join(const join_scanner::round& found) {
+  absl::StatusOr<admission> try_to_join(const join_scanner::answers& found) {
     founding_.on_cluster_seen();
     std::map<uint64_t, std::string> clusters;
     for (const auto& [address, reply] : found.hosts)
@@ -94,7 +94,7 @@ class newcomer {
   }
 
   // The system group may be on other hosts than those of `join`.
-  absl::StatusOr<proto::ClusterMap> ask_system_group(const join_scanner::round& found,
+  absl::StatusOr<proto::ClusterMap> ask_system_group(const join_scanner::answers& found,
                                                      uint64_t cluster_map_id) {
     const auto before = std::exchange(links_, {});  // keeps those open that are still needed
     for (const auto& [address, reply] : found.hosts)
@@ -116,7 +116,7 @@ class newcomer {
     };
     std::ranges::shuffle(
         servers,
-        std::mt19937_64(storage::draw_incarnation()));  // one that hangs uses up a round
+        std::mt19937_64(storage::draw_incarnation()));  // one that hangs uses up an attempt
     constexpr std::chrono::seconds timeout(5);
     if (!servers.empty() &&
         ask_any_server<outcome>(

@@ -38,7 +38,7 @@ std::map<int, std::set<std::string>> resolve_all(const endpoint& name) {
 }
 
 // Returns false if the answer is that of no host.
-bool add_answer(const admin_reply& got, join_scanner::round& into) {
+bool add_answer(const admin_reply& got, join_scanner::answers& into) {
   proto::HostReply reply;
   if (!reply.ParseFromString(got.bytes)) return false;
   if (reply.has_newcomer()) into.newcomers.push_back({reply.newcomer().address(), reply});
@@ -58,9 +58,9 @@ join_scanner::join_scanner(caf::actor_system& system, const member_options& opti
 }
 
 // A new link needs a moment to connect.
-join_scanner::round join_scanner::scan() {
+join_scanner::answers join_scanner::scan() {
   constexpr size_t max_failure_bytes = 1000;
-  round found;
+  answers found;
   open_links(found);
   auto unanswered = links_;
   const auto deadline = std::chrono::steady_clock::now() + scan_timeout;
@@ -78,7 +78,7 @@ join_scanner::round join_scanner::scan() {
 }
 
 // A host may have an address in each family, and a name that does not resolve stands for one host.
-void join_scanner::open_links(round& into) {
+void join_scanner::open_links(answers& into) {
   const auto before = std::exchange(links_, {});  // keeps those open that are still needed
   for (auto& [entry, pool] : pools_) {
     const auto name = pool.network().find_peer ? std::nullopt : parse_endpoint(entry);
@@ -94,7 +94,7 @@ void join_scanner::open_links(round& into) {
   }
 }
 
-void join_scanner::ask(links& unanswered, round& into) {
+void join_scanner::ask(links& unanswered, answers& into) {
   proto::HostRequest request;
   request.set_list(only_hosts);
   const caf::scoped_actor self(system_);

@@ -17,7 +17,7 @@ class join_scanner {
     std::string address;  // as that host names itself
     proto::HostReply reply;
   };
-  struct round {
+  struct answers {
     std::vector<answer> hosts, newcomers;
     size_t addresses = 0;  // as in founding::meeting
     std::string failures;  // for people; each part begins with "; "
@@ -26,13 +26,13 @@ class join_scanner {
   join_scanner(caf::actor_system& system, const member_options& options, security how);
 
   // Resolves the names anew, and takes a few seconds at most beyond that.
-  round scan();
+  answers scan();
 
  private:
   using links = std::map<std::string, std::shared_ptr<link_pool::link>>;  // by address
 
-  void open_links(round& into);
-  void ask(links& unanswered, round& into);
+  void open_links(answers& into);
+  void ask(links& unanswered, answers& into);
 
   caf::actor_system& system_;
   // By entry of `join`, since the certificates at all addresses of a name must have that name.

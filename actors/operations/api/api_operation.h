@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <string>
+#include <string_view>
 
 #include "actors/operations/http/listener.h"
 
@@ -12,7 +13,8 @@ namespace troupe {
 inline constexpr size_t max_idempotency_key_bytes = 255;
 
 struct api_request {
-  std::string key, body;
+  std::string key;
+  std::string_view body;
   std::string idempotency_key;  // empty: none
 };
 

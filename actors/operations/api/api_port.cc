@@ -217,7 +217,7 @@ void api_port::route(const http::request& r, http::responder respond) {
 }
 
 // Requests that left one by one would make many small batches, each with its own syncs.
-void api_port::end_round() {
+void api_port::before_sleep() {
   for (const auto& send : std::exchange(unsent_, {})) send();
 }
 

@@ -11,6 +11,35 @@
 
 namespace troupe::http {
 
+void reply_inbox::set_loop(asio::io_context* loop) {
+  const std::lock_guard lock(mutex_);
+  loop_ = loop;
+}
+
+void reply_inbox::add(std::weak_ptr<connection> to, reply made) {
+  std::unique_lock lock(mutex_);
+  if (loop_ == nullptr) return;
+  replies_.emplace_back(std::move(to), std::move(made));
+  if (is_posted_) return;
+  lock.unlock();
+  request_wakeup();
+}
+
+void reply_inbox::wake() {
+  const std::lock_guard lock(mutex_);
+  if (loop_ == nullptr || replies_.empty() || std::exchange(is_posted_, true)) return;
+  asio::post(*loop_, [this, kept = shared_from_this()] { deliver_all(); });
+}
+
+void reply_inbox::deliver_all() {
+  std::unique_lock lock(mutex_);
+  is_posted_ = false;
+  const auto taken = std::exchange(replies_, {});
+  lock.unlock();
+  for (const auto& [to, made] : taken)
+    if (const auto open = to.lock()) open->on_reply(made);
+}
+
 connection::connection(tcp_socket socket, connection_set& all)
     : all_(all),
       socket_(std::move(socket)),
@@ -166,12 +195,8 @@ void connection::dispatch() {
   stays_open_ = parser_->keep_alive() && all_.options.idle_timeout > duration();
   request_.body = std::move(parser_->get().body());
   parser_.reset();  // the body counts until the response
-  auto post_reply = [access = all_.access, weak = weak_from_this()](reply made) {
-    const std::lock_guard lock(access->mutex);
-    if (access->loop == nullptr) return;
-    asio::post(*access->loop, [weak, r = std::move(made)] {
-      if (const auto self = weak.lock(); self && self->phase_ == phase::handling) self->respond(r);
-    });
+  auto post_reply = [inbox = all_.inbox, self = weak_from_this()](reply made) {
+    inbox->add(self, std::move(made));
   };
   auto pending = all_.to.handle(std::exchange(request_, {}), std::move(post_reply));
   job_ = std::move(pending.job);
@@ -179,6 +204,10 @@ void connection::dispatch() {
 }
 
 // -- the response ---------------------------------------------------------------------------------
+
+void connection::on_reply(const reply& r) {
+  if (phase_ == phase::handling) respond(r);
+}
 
 // A session that has failed adds nothing, and ends the connection at the next read.
 void connection::add_output(std::string_view plain) {

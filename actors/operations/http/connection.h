@@ -11,15 +11,28 @@
 
 #include "actors/operations/http/boost.h"
 #include "actors/operations/http/listener.h"
+#include "actors/runtime/wakeups.h"
 
 namespace troupe::http {
 
 class connection;
 
-// By this, other threads reach the event loop for as long as it exists.
-struct loop_access {
-  std::mutex mutex;
-  asio::io_context* loop = nullptr;
+// Where other threads leave their replies for the event loop, for as long as that exists. Replies
+// that are made together share one wake-up.
+class reply_inbox final : public runtime::sleeper {
+ public:
+  // Null: further replies are dropped.
+  void set_loop(asio::io_context* loop);
+  void add(std::weak_ptr<connection> to, reply made);
+  void wake() override;
+
+ private:
+  void deliver_all();
+
+  std::mutex mutex_;
+  asio::io_context* loop_ = nullptr;
+  std::vector<std::pair<std::weak_ptr<connection>, reply>> replies_;  // one for each connection
+  bool is_posted_ = false;
 };
 
 // What the connections of a listener share.
@@ -28,7 +41,7 @@ struct connection_set {
 
   const listener_options options;
   handler& to;
-  const std::shared_ptr<loop_access> access = std::make_shared<loop_access>();
+  const std::shared_ptr<reply_inbox> inbox = std::make_shared<reply_inbox>();
   // Those that may be closed to make room, oldest first, by their wait queue. Those that wait for
   // their client are under null.
   std::map<const void*, std::list<connection*>> evictable = {};
@@ -45,6 +58,8 @@ class connection : public std::enable_shared_from_this<connection> {
   void start();
   // Closes it, and tells the client why if that needs no wait.
   void evict();
+  // Does nothing if it no longer waits for its handler.
+  void on_reply(const reply& r);
 
  private:
   // A socket that is closed with unread bytes is reset, and the client may lose the response. So a

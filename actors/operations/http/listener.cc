@@ -27,14 +27,13 @@ class asio_listener final : public listener {
     socket.take();
     acceptor_.non_blocking(true);
     acceptor_.listen();  // a client that finds the backlog full retries only after a second
-    all_.access->loop = &loop_;
+    all_.inbox->set_loop(&loop_);
     await_connection();
     thread_ = std::jthread([this] { run(); });
   }
 
   ~asio_listener() override {
-    const std::lock_guard lock(all_.access->mutex);
-    all_.access->loop = nullptr;
+    all_.inbox->set_loop(nullptr);
     loop_.stop();
   }
 
@@ -57,15 +56,15 @@ class asio_listener final : public listener {
   // A connection whose step has thrown ends at its deadline.
   void run() {
     while (!loop_.stopped()) try {
-        run_round();
+        handle_events();
       } catch (const std::exception& e) {
         TROUPE_EVENT(warn) << "an HTTP connection has failed: " << e.what();
       }
   }
 
-  void run_round() {
+  void handle_events() {
     constexpr std::chrono::milliseconds longest(100);
-    all_.to.end_round();
+    all_.to.before_sleep();
     loop_.run_one();
     const auto end = std::chrono::steady_clock::now() + longest;
     while (loop_.poll_one() != 0 && std::chrono::steady_clock::now() < end) {

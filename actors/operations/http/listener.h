@@ -39,7 +39,7 @@ class handler {
   // For a request that the listener refuses itself.
   virtual reply refusal(int status, const std::string& why) const = 0;
   // The listener has taken all requests that were ready, or has been busy for 100 ms.
-  virtual void end_round() {}
+  virtual void before_sleep() {}
 };
 
 struct listener_options {

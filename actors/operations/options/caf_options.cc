@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/operations/options/option_table.h"
 #include "actors/runtime/compat/options.h"
+#include "actors/runtime/tuned_scheduler.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -60,6 +61,13 @@ absl::Status set_from(const std::string& source, const std::string& text, const 
 }
 
 }  // namespace
+
+host_config::host_config() {
+  prepare_remote(*this);
+  runtime::run_quick_actors_in_loop_by_default(*this);
+  runtime::set_low_latency(*this);
+  add_options(custom_options_);
+}
 
 // Programs may read an option from their config, so it has CAF's type where there is one.
 void add_options(caf::config_option_set& custom_options) {

@@ -40,7 +40,7 @@ class evaluation_queue {
   bool empty() const { return held_.empty(); }
   size_t bytes_of_first() const { return empty() ? 0 : held_.front().what.commands.bytes().size(); }
   const std::optional<evaluation>& running() const { return running_; }
-  void hold(const propose& m, route to) { held_.push_back({m, std::move(to)}); }
+  void hold(propose m, route to) { held_.push_back({std::move(m), std::move(to)}); }
   // For an evaluation that no client has asked for.
   void hold_empty_proposal() {
     work_.add(work_bound::cost(0));

@@ -113,7 +113,7 @@ void leader::end(raft_errc why) {
 
 // -- gather ---------------------------------------------------------------------------------------
 
-caf::result<outcome> leader::on_propose(const propose& m) {
+caf::result<outcome> leader::on_propose(propose& m) {
   TROUPE_SPAN(debug, "leader.propose", "request=" << m.id << " commands=" << m.commands.size());
   note_work();
   const size_t bytes = m.commands.bytes().size();
@@ -130,7 +130,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   work_.add(work_bound::cost(bytes));
   auto to = route::of_current(self_, outcome{m.id, raft_errc::outcome_unknown});
   if (evaluator_.must_hold(m)) {
-    evaluations_.hold(m, std::move(to));
+    evaluations_.hold(std::move(m), std::move(to));
     evaluator_.advance();
     return caf::delegated<outcome>{};
   }
@@ -425,7 +425,7 @@ void leader::release_unused_permit() {
 
 leader_actor::behavior_type leader::behavior() {
   return {
-      [this](const propose& m) { return on_propose(m); },
+      [this](propose& m) { return on_propose(m); },
       [this](const acked& m) { on_acked(m); },
       [this](const applied& m) { on_applied(m); },
       [this](const permit_granted&) {

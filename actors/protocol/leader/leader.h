@@ -67,7 +67,7 @@ class leader {
   void end(raft_errc why);
 
   // -- gather --
-  caf::result<outcome> on_propose(const propose& m);
+  caf::result<outcome> on_propose(propose& m);
   raft_errc refuse_now(size_t bytes);
   void gather(const propose& m, route to);
   void gather_unfiltered(const propose& m, route to);

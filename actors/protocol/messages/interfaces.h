@@ -65,7 +65,7 @@ using state_machine_actor = caf::typed_actor<
     replies_to<watch_machine>::with<machine_state>, reacts_to<configure>, reacts_to<snapshot_more>,
     reacts_to<answer_more>, reacts_to<digest_more>, replies_to<read_entries>::with<entry_slice>,
     reacts_to<make_room>, reacts_to<diverged>, reacts_to<server_news>, reacts_to<handler_news>,
-    reacts_to<purge_news>, reacts_to<tick>>;
+    reacts_to<purge_news>, reacts_to<tick>, replies_to<standing_query>::with<outcome>>;
 
 // Brings what ordinary threads want to their node.
 using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, reacts_to<tick>>;

@@ -310,6 +310,12 @@ struct answer_more {};
 struct visit {
   std::function<void(machine&)> what;
 };
+// A query of this node's own state. It is answered with an `outcome` as soon as applied entries
+// make its result differ from `idle_result`, or with `dropped` when the same asker sends another
+// one.
+struct standing_query {
+  std::string asker, question, idle_result;
+};
 
 // -- leader and its replicators ------------------------------------------------------------------
 

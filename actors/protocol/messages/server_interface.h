@@ -18,13 +18,15 @@ using peer_actor = exchanges::apply<caf::typed_actor>;
 
 // The voter of its node, from start to end. It owns acceptor and candidacy, and spawns and ends the
 // leader.
-using server_actor = peer_actor::extend<
-    reacts_to<outvoted>, reacts_to<led>, replies_to<adopt>::with<peer_handles>,
-    replies_to<configure>::with<done>, reacts_to<handing_over>, reacts_to<snapshot_kept>,
-    reacts_to<machine_state>, reacts_to<digested>, replies_to<read_entries>::with<entry_slice>,
-    reacts_to<wake_up>, replies_to<stage>::with<staged>, reacts_to<make_room>,
-    reacts_to<founding_committed>, reacts_to<disk_news>, reacts_to<snapshot_news>,
-    reacts_to<machine_news>, reacts_to<handler_news>, reacts_to<tick>>;
+using server_actor =
+    peer_actor::extend<reacts_to<outvoted>, reacts_to<led>, replies_to<adopt>::with<peer_handles>,
+                       replies_to<configure>::with<done>, reacts_to<handing_over>,
+                       reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
+                       replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
+                       replies_to<stage>::with<staged>, reacts_to<make_room>,
+                       reacts_to<founding_committed>, reacts_to<disk_news>,
+                       reacts_to<snapshot_news>, reacts_to<machine_news>, reacts_to<handler_news>,
+                       reacts_to<tick>, replies_to<standing_query>::with<outcome>>;
 
 using host_addresses = std::map<node_id, std::string>;
 

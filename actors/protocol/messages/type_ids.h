@@ -62,7 +62,7 @@ using message_types = compat::type_list<
     // hosts of groups
     struct permit_granted,
     // state machine
-    struct handler_news>;
+    struct handler_news, struct standing_query>;
 // clang-format on
 
 }  // namespace troupe

@@ -1,7 +1,6 @@
 #include "actors/protocol/recorder/machine_activity.h"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 #include <xxhash.h>
@@ -17,19 +16,15 @@
 namespace troupe {
 namespace {
 
-// Every fingerprint has this bit. It is cleared in that of the running request if equal work has
-// succeeded here.
-constexpr uint64_t unproven_bit = 1;
+// The record has the running request as one number, which a crash cannot tear: its fingerprint,
+// without the fingerprint_bit if equal work has succeeded here.
+uint64_t mark_of_running(uint64_t fingerprint, bool has_succeeded) {
+  return has_succeeded ? fingerprint & ~fingerprint_bit : fingerprint;
+}
 
-using kept_request = decltype(harmful_requests::newest)::value_type;
-
-// In harmful_requests, a number without that bit is a type of message whose handler is held back.
-uint64_t mark_of_hold(uint32_t type) { return uint64_t{type} << 1; }
-bool is_hold(uint64_t kept) { return kept != 0 && (kept & unproven_bit) == 0; }
-
-core::suspect suspect_of(uint64_t running) {
-  if (running == 0) return {};
-  return {.fingerprint = running | unproven_bit, .has_succeeded = (running & unproven_bit) == 0};
+core::suspect suspect_of(uint64_t mark) {
+  if (mark == 0) return {};
+  return {.fingerprint = mark | fingerprint_bit, .has_succeeded = (mark & fingerprint_bit) == 0};
 }
 
 }  // namespace
@@ -41,7 +36,7 @@ machine_activity::machine_activity(recorder in, std::shared_ptr<const command_fo
 void machine_activity::connect(std::shared_ptr<handler_holds> holds,
                                std::function<void(core::suspect)> refute) {
   holds_ = std::move(holds);
-  refute_ = std::move(refute);
+  screen_.connect(std::move(refute));
 }
 
 bool machine_activity::time_slice::is_over() {
@@ -63,43 +58,41 @@ machine_activity::scope::~scope() {
   if (!of_.record_.has_failed.load(relaxed)) of_.record_.work.store(machine_work::none, relaxed);
 }
 
-// A write to the record may wait for the disk. The monitor must not blame the request for that, so
-// it reads a copy of the fingerprint, which is set later and cleared earlier.
+// -- requests -------------------------------------------------------------------------------------
+
 machine_activity::request::request(std::string_view bytes, uint32_t type, request_id id) {
   if (of_ == nullptr) return;
-  fingerprint_ = mix_hash(type, XXH3_64bits(bytes.data(), bytes.size())) | unproven_bit;
-  if (!of_->suspects_.empty()) verdict_ = of_->suspects_.judge(fingerprint_, id, of_->now_());
-  if (verdict_.what != action::run) return;
-  const bool is_proven = of_->success_slot(fingerprint_) == fingerprint_;
-  const auto fingerprint = is_proven ? fingerprint_ & ~unproven_bit : fingerprint_;
-  of_->record_.fingerprint.store(fingerprint, relaxed);
-  of_->count_step();
-  of_->id_.store(id, relaxed);
-  of_->fingerprint_.store(fingerprint, relaxed);
+  fingerprint_ = mix_hash(type, XXH3_64bits(bytes.data(), bytes.size())) | fingerprint_bit;
+  verdict_ = of_->screen_.judge(fingerprint_, id);
+  if (verdict_.what == action::run) of_->begin_request(fingerprint_, id);
 }
 
 machine_activity::request::~request() {
-  if (of_ == nullptr || verdict_.what != action::run) return;
-  of_->fingerprint_.store(0, relaxed);
-  auto& record = of_->record_;
-  if (record.has_failed.load(relaxed)) return;
-  of_->end_handler();
-  record.fingerprint.store(0, relaxed);
-  if (!std::exchange(of_->is_held_, false)) of_->on_success(fingerprint_);
+  if (of_ != nullptr && verdict_.what == action::run) of_->end_request(fingerprint_);
 }
 
-void machine_activity::on_success(uint64_t fingerprint) {
-  success_slot(fingerprint) = fingerprint;
+// A write to the record may wait for the disk. The monitor must not blame the request for that, so
+// it reads a copy of the mark, which is set later and cleared earlier.
+void machine_activity::begin_request(uint64_t fingerprint, request_id id) {
+  const auto mark = mark_of_running(fingerprint, screen_.has_succeeded(fingerprint));
+  record_.fingerprint.store(mark, relaxed);
+  count_step();
+  id_.store(id, relaxed);
+  running_.store(mark, relaxed);
+}
+
+void machine_activity::end_request(uint64_t fingerprint) {
+  running_.store(0, relaxed);
+  if (record_.has_failed.load(relaxed)) return;
+  end_handler();
+  record_.fingerprint.store(0, relaxed);
+  if (std::exchange(is_held_, false)) return;
   if (record_.interrupted.load(relaxed) == fingerprint) record_.interrupted = 0;
-  if (!suspects_.empty() && suspects_.acquit(fingerprint, now_())) refute(fingerprint);
-}
-
-void machine_activity::refute(uint64_t fingerprint) const {
-  if (refute_) refute_({.fingerprint = fingerprint, .has_succeeded = true});
+  screen_.on_success(fingerprint);
 }
 
 core::suspect machine_activity::running_request() const {
-  auto running = suspect_of(fingerprint_.load(relaxed));
+  auto running = suspect_of(running_.load(relaxed));
   running.request = id_.load(relaxed);
   running.type = recorder_.access().activity.type.load(relaxed);
   return running;
@@ -141,88 +134,56 @@ void machine_activity::log_exception(const std::string& what) {
                      << absl::CHexEscape(what.substr(0, max_shown));
 }
 
+// -- suspects -------------------------------------------------------------------------------------
+
 // Without `has_failed`, the process was killed, or another thread has crashed.
 machine_activity::interrupted_work machine_activity::take_interrupted(node_id self) {
-  using state = core::suspect::state;
-  interrupted_work found;
   const bool has_failed = record_.has_failed.exchange(false);
-  auto request = suspect_of(record_.fingerprint.exchange(0));
-  found.holds = recall_harmful(has_failed);
+  const auto running = suspect_of(record_.fingerprint.exchange(0));
+  auto harms = harms_.recall(has_failed);
+  for (const auto& harmful : harms.requests) screen_.hear(harmful);
+  interrupted_work found{.holds = std::move(harms.holds)};
   if (record_.work == machine_work::none || record_.work > machine_work::visit) return found;
+  log_interruption(has_failed);
+  if (record_.work == machine_work::entries) found.entries = {record_.first, record_.last};
+  record_.work = machine_work::none;
+  if (running.fingerprint != 0 && (has_failed || !running.has_succeeded))
+    found.request = blame(running, self, has_failed);
+  return found;
+}
+
+void machine_activity::log_interruption(bool has_failed) const {
   if (has_failed)
     TROUPE_EVENT(error) << "in the last run, the state machine failed in " << text();
   else
     TROUPE_EVENT(warn) << "the last run ended during " << text() << ", which need not be the cause";
-  if (record_.work.exchange(machine_work::none) == machine_work::entries)
-    found.entries = {record_.first, record_.last};
-  if (request.fingerprint == 0 || (request.has_succeeded && !has_failed)) return found;
-  const bool is_repeated = record_.interrupted.exchange(request.fingerprint) == request.fingerprint;
+}
+
+// The record keeps the request, so that the next start knows whether it was interrupted again.
+core::suspect machine_activity::blame(core::suspect request, node_id self, bool has_failed) {
+  using state = core::suspect::state;
+  const auto previous = record_.interrupted.exchange(request.fingerprint);
+  request.is = previous == request.fingerprint ? state::interrupted_twice : state::interrupted;
+  if (has_failed) request.is = state::harmful;
   request.at = self;
-  request.is = has_failed    ? state::harmful
-               : is_repeated ? state::interrupted_twice
-                             : state::interrupted;
   request.type = record_.type;
   request.has_crashed = has_failed;
-  found.request = request;
-  return found;
+  return request;
 }
 
 void machine_activity::hear(const core::suspect& s) {
-  suspects_.hear(s, now_());
   if (s.has_succeeded && record_.interrupted == s.fingerprint) record_.interrupted = 0;
-  // A node reports a kill when it starts again, and by then this one may have done the work.
-  if (success_slot(s.fingerprint) == s.fingerprint && suspects_.acquit(s.fingerprint, now_()))
-    refute(s.fingerprint);
-  const bool has_hold = s.has_crashed && s.type != 0;
-  if (s.is == core::suspect::state::returned) {
-    const kept_request ended(has_hold ? mark_of_hold(s.type) : s.fingerprint, s.at);
-    std::ranges::replace(recorder_.access().harmful.newest, ended, kept_request());
-  } else if (s.is == core::suspect::state::harmful) {
-    remember_harmful(s.fingerprint, s.at);
-    if (has_hold) remember_harmful(mark_of_hold(s.type), s.at);
-  }
-}
-
-// A request expires, and a hold lasts until it is ended.
-void machine_activity::remember_harmful(uint64_t fingerprint, node_id at) {
-  using std::chrono::system_clock;
-  auto& [until, newest] = recorder_.access().harmful;
-  const kept_request added(fingerprint, at);
-  const auto is_request = [](const auto& kept) { return !is_hold(kept.first); };
-  if (system_clock::now() > until) std::ranges::replace_if(newest, is_request, kept_request());
-  until =
-      std::chrono::floor<std::chrono::seconds>(system_clock::now() + core::suspect_table::lifetime);
-  if (std::ranges::count(newest, added) != 0) return;
-  // It takes the first free place, or else that of the oldest.
-  const auto place = std::find(newest.begin(), newest.end() - 1, kept_request());
-  std::shift_right(newest.begin(), place + 1, 1);
-  newest.front() = added;
-}
-
-// Returns the holds. A node that crashes again and again also keeps the requests, however long its
-// restarts take.
-std::vector<core::suspect> machine_activity::recall_harmful(bool has_failed) {
-  constexpr auto harmful = core::suspect::state::harmful;
-  const auto before = std::exchange(recorder_.access().harmful, {});
-  const bool keeps_requests = has_failed || std::chrono::system_clock::now() <= before.until;
-  std::vector<core::suspect> holds;
-  for (const auto& [kept, node] : std::views::reverse(before.newest)) {
-    if (is_hold(kept)) {
-      remember_harmful(kept, node);
-      const auto type = static_cast<uint32_t>(kept >> 1);
-      holds.push_back({.at = node, .is = harmful, .type = type, .has_crashed = true});
-    } else if (kept != 0 && keeps_requests) {
-      hear({node, kept, {}, harmful});
-    }
-  }
-  return holds;
+  screen_.hear(s);
+  harms_.note(s);
 }
 
 void machine_activity::forget_suspects() {
-  suspects_ = {};
+  screen_.forget_suspects();
   if (holds_) holds_->clear();
-  recorder_.access().harmful = {};
+  harms_.clear();
 }
+
+// -- for people -----------------------------------------------------------------------------------
 
 std::string machine_activity::name_of(uint32_t type) const {
   const auto name = format_ ? format_->name_of_type(type) : "";

@@ -6,7 +6,6 @@
 // outside a node.
 #pragma once
 
-#include <array>
 #include <atomic>
 #include <functional>
 #include <optional>
@@ -18,7 +17,9 @@
 #include "actors/command_format.h"
 #include "actors/core/suspect_table.h"
 #include "actors/protocol/context/handler_holds.h"
+#include "actors/protocol/recorder/harm_record.h"
 #include "actors/protocol/recorder/recorder.h"
+#include "actors/protocol/recorder/request_screen.h"
 
 namespace troupe {
 
@@ -149,14 +150,11 @@ class machine_activity {
     count_step();
   }
   std::string name_of(uint32_t type) const;
-  void remember_harmful(uint64_t fingerprint, node_id at);
-  std::vector<core::suspect> recall_harmful(bool has_failed);
   std::string look_up_hold(uint32_t type);
-  uint64_t& success_slot(uint64_t fingerprint) {
-    return successes_[(fingerprint >> 1) % successes_.size()];
-  }
-  void on_success(uint64_t fingerprint);
-  void refute(uint64_t fingerprint) const;
+  void begin_request(uint64_t fingerprint, request_id id);
+  void end_request(uint64_t fingerprint);
+  void log_interruption(bool has_failed) const;
+  core::suspect blame(core::suspect request, node_id self, bool has_failed);
 
   static inline constinit thread_local slot of_thread = nullptr;
 
@@ -164,13 +162,12 @@ class machine_activity {
   activity_record& record_ = recorder_.access().activity;
   const std::shared_ptr<const command_format> format_;
   const std::function<instant()> now_;
-  std::atomic<uint64_t> step_ = 0, fingerprint_ = 0;
+  std::atomic<uint64_t> step_ = 0, running_ = 0;
   std::atomic<request_id> id_{};
-  core::suspect_table suspects_;
-  std::array<uint64_t, 64> successes_{};  // some recent fingerprints
-  bool is_held_ = false;                  // the running request has not reached its handler
+  request_screen screen_{now_};
+  harm_record harms_{recorder_};
+  bool is_held_ = false;  // the running request has not reached its handler
   std::shared_ptr<handler_holds> holds_;
-  std::function<void(core::suspect)> refute_;
   std::optional<std::set<uint32_t>> types_;
   instant next_exception_ = instant::min();
 };

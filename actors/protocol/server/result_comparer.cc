@@ -20,11 +20,11 @@ void result_comparer::on_news(const machine_news& m) {
   after_ = m.results_after;
   if (std::exchange(up_to_, m.results_up_to) == m.results_up_to) return;
   backoff_.reset();
-  begin_round();
+  begin_comparison();
 }
 
 void result_comparer::on_tick(const tick& t) {
-  if (next_round_.on_tick(self_, t)) begin_round();
+  if (next_comparison_.on_tick(self_, t)) begin_comparison();
   if (next_order_.on_tick(self_, t)) order_check();
 }
 
@@ -49,13 +49,13 @@ log_index result_comparer::compared_with(node_id id) const {
 }
 
 // A member that is down or behind is asked again.
-void result_comparer::begin_round() {
+void result_comparer::begin_comparison() {
   std::erase_if(compared_, [this](const auto& c) { return !members().contains(c.first); });
   std::vector<node_id> open;
   for (const auto& [id, member] : members().nodes())
     if (id != node_.id && compared_with(id) < up_to_) open.push_back(id);
   if (open.empty()) return;
-  next_round_.set(self_, now() + backoff_.next() + node_.policy->share.comparison_interval());
+  next_comparison_.set(self_, now() + backoff_.next() + node_.policy->share.comparison_interval());
   ask_peer(
       server_actor{self_}, hash_log{.results_after = log_index()},
       [this, open](const log_hash& own) {

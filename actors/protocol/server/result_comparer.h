@@ -30,7 +30,7 @@ class result_comparer : server_part {
   static constexpr duration answer_timeout = std::chrono::seconds(5);
 
   log_index compared_with(node_id id) const;
-  void begin_round();
+  void begin_comparison();
   void ask(node_id id, const std::vector<core::result_mark>& own);
   void on_difference(const std::string& text);
   void show(const std::string& difference);
@@ -39,7 +39,7 @@ class result_comparer : server_part {
   const state_machine_actor& machine_;
   log_index after_, up_to_;  // as in machine_news
   std::map<node_id, log_index> compared_;
-  alarm next_round_;
+  alarm next_comparison_;
   core::backoff backoff_{std::chrono::seconds(1), std::chrono::minutes(1)};
   size_t questions_ = 0;  // that wait for the machine
   alarm next_order_;

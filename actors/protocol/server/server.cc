@@ -357,6 +357,9 @@ server_actor::behavior_type server::behavior() {
       [this](const handler_news& m) { suspects_.on_news(m); },
       [this](const digested& m) { checker_.begin(m); },
       [this](const tick& t) { on_tick(t); },
+      [this](standing_query& m) -> caf::result<outcome> {
+        return self_->delegate(options_.machine, std::move(m));
+      },
   };
 }
 

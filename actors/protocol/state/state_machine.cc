@@ -119,6 +119,7 @@ void state_machine::advance() {
   serve_visits();
   if (!usable()) return;
   commits_.on_applied(snapshots_.position().last.last);
+  serve_standing_queries();
   want_answers();
   if (!results_.is_replaying()) subscribers_.serve(applied_);
   if (watch_) snapshots_.note_apply_time(watch_->take_apply_time());
@@ -417,6 +418,30 @@ void state_machine::on_query(query& m) {
   want_answers();
 }
 
+// The route of the query that it replaces gives the answer `dropped`.
+caf::result<outcome> state_machine::on_standing_query(standing_query& m) {
+  auto& slot = standing_[m.asker];
+  slot = {std::move(m), route::of_current(self_, outcome{{}, raft_errc::dropped})};
+  serve_standing_queries();
+  return caf::delegated<outcome>{};
+}
+
+// After a restart, they do not see less than before it.
+void state_machine::serve_standing_queries() {
+  if (standing_.empty() || applied_ < std::max(version_known_from(), options_.beginning.committed))
+    return;
+  const machine_activity::scope working(activity_, machine_work::read, applied_);
+  std::erase_if(standing_, [this](const auto& waiting) {
+    const auto& asked = waiting.second.first;
+    outcome answer{{}, raft_errc::none, {}, applied_};
+    const auto ask = [&] { options_.hosted->query(asked.question, answer.results); };
+    if (!usable() || !guarded(ask, 1, answer.results)) return false;
+    if (*answer.results.begin() == asked.idle_result) return false;
+    waiting.second.second.deliver(self_, std::move(answer));
+    return true;
+  });
+}
+
 void state_machine::watch_expiry() {
   if (queries_.next_expiry() != instant::max()) expiry_.set(self_, queries_.next_expiry());
 }
@@ -547,6 +572,7 @@ state_machine_actor::behavior_type state_machine::behavior() {
       [this](const snapshot_more&) { snapshots_.on_more(); },
       [this](const answer_more&) { on_answer_more(); },
       [this](const tick& t) { on_tick(t); },
+      [this](standing_query& m) { return on_standing_query(m); },
   };
 }
 

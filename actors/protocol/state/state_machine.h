@@ -5,7 +5,8 @@
 // example after a restart, it reads the gap from the log store, one bounded slice at a time.
 //
 // Queries are answered in slices of time. Between them the actor handles its mailbox, so that many
-// queries do not delay committed commands.
+// queries do not delay committed commands. A standing_query is repeated after each applied batch,
+// until it has something to answer.
 //
 // A snapshot that is ahead of the machine, at the start or because another node sent it, replaces
 // the machine's state (loading.cc); commands and queries wait meanwhile. When that snapshot is
@@ -24,6 +25,7 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -106,6 +108,8 @@ class state_machine {
 
   // -- queries --
   void on_query(query& m);
+  caf::result<outcome> on_standing_query(standing_query& m);
+  void serve_standing_queries();
   void watch_expiry();
   void want_answers();
   void on_answer_more();
@@ -157,8 +161,9 @@ class state_machine {
   alarm exit_;                                   // of a node whose program is refused
   std::vector<std::pair<visit, route>> visits_;  // that wait for the replay after a start
   query_queue queries_;
-  alarm expiry_;            // of queries
-  bool answering_ = false;  // answer_more is under way
+  std::map<std::string, std::pair<standing_query, route>> standing_;  // by asker
+  alarm expiry_;                                                      // of queries
+  bool answering_ = false;                                            // answer_more is under way
   digest_maker digests_;
   snapshot_maker snapshots_;
   subscribers subscribers_{self_, *options_.node, *options_.hosted, [this] { return usable(); }};

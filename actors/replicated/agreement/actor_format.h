@@ -2,7 +2,8 @@
 // gives its leader a command_filter.
 #pragma once
 
-#include <memory>
+#include <optional>
+#include <string>
 
 #include "actors/command_format.h"
 #include "actors/replicated/types/actor_description.h"
@@ -14,12 +15,33 @@ struct format_options {
   bool streams = false;   // the struct streams its own snapshots
 };
 
-// `program` must outlive the result.
-std::shared_ptr<const command_format> make_format(const actor_description& program,
-                                                  format_options options);
+class actor_format : public command_format {
+ public:
+  // `program` must outlive this object.
+  actor_format(const actor_description& program, format_options options)
+      : program_(program), options_(options), description_(program.types.bytes()) {}
 
-// Decodes the payload of own_request::members. The result lacks the decision, which the machine
-// has.
-command_format::readers readers_in(std::string_view payload);
+  const std::string& description() const override { return description_; }
+  bool is_other_program(std::string_view description) const override;
+  std::string why_unreadable(std::string_view description) const override;
+  filter filter_for(const readers& members) const override;
+
+  std::string decision_query() const override;
+  member_review review_members(const readers& members) const override;
+
+  std::string requirements_query() const override;
+  std::optional<program_fitness> assess_requirements(std::string_view answer) const override;
+  std::string why_unfit_to_replace(std::string_view description) const override;
+  std::string why_unfit_beside(std::string_view description) const override;
+
+  std::string name_of_type(uint32_t id) const override;
+  std::string refused_query(const std::string& why) const override;
+  std::string_view privileged_command(std::string_view command) const override;
+
+ private:
+  const actor_description& program_;
+  format_options options_;
+  std::string description_;
+};
 
 }  // namespace troupe

@@ -72,8 +72,7 @@ std::optional<frames> command_filter::replace_all(frames_view commands) {
 // -- entries for the library ----------------------------------------------------------------------
 
 command_filter::replacement command_filter::replace_own(const own_entry& entry, bool is_described) {
-  if (entry.approved_for != cluster_version::none ||
-      entry.is<own_request::decision, own_request::outcomes>())
+  if (entry.approved_for != cluster_version::none || entry.is<own_request::decision>())
     return absl::InvalidArgumentError("only a leader approves");
   if (entry.has_envelope()) return replace_envelope(entry);
   if (const auto* report = entry.as<own_request::report>())

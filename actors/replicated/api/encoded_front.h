@@ -19,9 +19,8 @@ class encoded_front {
   encoded_front(const actor_description& program, front::options o);
 
   // `then` is called once, in any thread. Requests have no order among each other.
-  // `key` is an idempotency key, or empty.
-  void ask(std::string entry, const std::string& key, callback then) const;
-  caf::actor actor() const { return caf::actor_cast<caf::actor>(front_); }
+  // `group` is a position in front_options::groups, or 0. `key` is an idempotency key, or empty.
+  void ask(size_t group, std::string entry, const std::string& key, callback then) const;
 
  private:
   caf::strong_actor_ptr front_;

@@ -50,16 +50,15 @@ api_operation json_message::describe(const std::string& type, std::string key_na
   return o;
 }
 
-absl::StatusOr<std::string> json_message::entry_for(const std::string& prefix,
-                                                    const std::string& body) const {
-  TROUPE_TRY_LET(auto value, codec::from_json(message_, body.empty() ? "{}" : body));
-  value.insert(0, prefix);
-  if (!is_readable(value))
-    return absl::InvalidArgumentError(
-        "the message's `inspect` refuses it, or a key is there twice");
+absl::StatusOr<std::string> json_message::entry_for(std::string_view prefix,
+                                                    std::string_view body) const {
+  TROUPE_TRY_LET(const auto value, codec::from_json(message_, body.empty() ? "{}" : body));
   std::string entry;
   begin_entry(which_.id, which_.since, entry);
-  return entry + value;
+  const auto head_size = entry.size();
+  entry.append(prefix).append(value);
+  if (is_readable(std::string_view(entry).substr(head_size))) return entry;
+  return absl::InvalidArgumentError("the message's `inspect` refuses it, or a key is there twice");
 }
 
 // In the log, an entry that cannot be decoded would stop every node.

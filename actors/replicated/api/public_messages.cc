@@ -30,8 +30,10 @@ std::function<void()> call_with_json(const std::shared_ptr<const json_message>& 
   auto reply = [message, to = std::move(respond)](raft_errc code, const std::string& result) {
     to(message->reply_for(code, result));
   };
-  return [front = target->front, bytes = *std::move(entry), key = request.idempotency_key,
-          then = std::move(reply)]() mutable { front.ask(std::move(bytes), key, std::move(then)); };
+  return [front = target->front, group = target->group, bytes = *std::move(entry),
+          key = request.idempotency_key, then = std::move(reply)]() mutable {
+    front.ask(group, std::move(bytes), key, std::move(then));
+  };
 }
 
 // Only a group in the host's catalog gets a front, so callers cannot make it start any number.

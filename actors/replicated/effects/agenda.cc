@@ -2,6 +2,7 @@
 
 #include <tuple>
 
+#include "actors/replicated/effects/timer_format.h"
 #include "actors/replicated/types/codec.h"
 #include "actors/replicated/types/entries.h"
 #include "storage/try.h"
@@ -63,6 +64,7 @@ void agenda::follow(const agreed_types& agreed, const program_types& own) {
   output_bytes_ = 0;
   for (const auto& [id, entry] : outputs_) output_bytes_ += cost_(entry);
   timers_.count_by(cost_);
+  jobs_.count_by(cost_);
   calls_.count_by(cost_);
   clients_.count_by(cost_);
 }
@@ -70,6 +72,19 @@ void agenda::follow(const agreed_types& agreed, const program_types& own) {
 uint64_t agenda::add_timer(log_time due, std::string entry) {
   timers_.add(++last_id_, {due.value, std::move(entry)});
   return last_id_;
+}
+
+uint64_t agenda::add_job(std::string entry) {
+  jobs_.add(++last_id_, std::move(entry));
+  return last_id_;
+}
+
+void agenda::separate_jobs() {
+  const auto& by_time = timers_.by_time();
+  while (!by_time.empty() && by_time.rbegin()->first == job_table::stored_due) {
+    const auto id = by_time.rbegin()->second;
+    jobs_.add(id, timers_.take(id).value());
+  }
 }
 
 // A log may begin without a time. Timers that were set before the first
@@ -110,6 +125,7 @@ cluster_version agenda::required_version() const {
 pending_types agenda::pending() const {
   pending_types found{.calls = calls_.types(), .notices = clients_.notice_types()};
   for (const auto& [id, t] : timers_.all()) found.timers.insert(type_of_entry(t.second));
+  for (const auto& [id, entry] : jobs_.all()) found.timers.insert(type_of_entry(entry));
   for (const auto& [id, entry] : outputs_) found.outputs.insert(type_of_entry(entry));
   if (clients_.monitors_any()) found.timers.insert(id_of<client_down>());
   return found;
@@ -125,7 +141,7 @@ byte_pieces agenda::outline() const {
     for (const auto& life : lives_.later()) codec::append(after, life);
     after += calls_.outline() + callers_.outline() + clients_.outline();
   }
-  return timers_.outline(std::move(before), std::move(after));
+  return outline_timers(std::move(before), timers_, jobs_, std::move(after));
 }
 
 absl::Status agenda::adopt(const program_types& written, const program_types& own) {

@@ -1,5 +1,5 @@
-// What the handlers of a replicated actor have asked for: outputs, timers, calls, and monitors of
-// clients. Replicated state, like the actor's own.
+// What the handlers of a replicated actor have asked for: outputs, timers, calls, jobs, and
+// monitors of clients. Replicated state, like the actor's own.
 #pragma once
 
 #include <algorithm>
@@ -10,11 +10,13 @@
 #include <vector>
 
 #include "../../../proto/ids.h"
+#include "../sessions/snapshot_section.h"
 #include "../types/agreed_types.h"
 #include "../types/handler_checksum.h"
 #include "call_table.h"
 #include "caller_table.h"
 #include "client_table.h"
+#include "job_table.h"
 #include "life_table.h"
 #include "timer_delay.h"
 #include "timer_table.h"
@@ -46,6 +48,8 @@ class agenda {
   uint64_t add_output(std::string entry);
   uint64_t add_timer(log_time due, std::string entry);
   uint64_t add_call(const std::string& target, std::string entry);
+  uint64_t add_job(std::string entry);
+  std::string take_job(uint64_t id) { return jobs_.take(id); }
   bool cancel_timer(uint64_t id) { return timers_.take(id).has_value(); }
   std::optional<std::string> take_timer(uint64_t id) { return timers_.take(id); }
   uint64_t ms_of(timer_delay delay) const {
@@ -56,6 +60,7 @@ class agenda {
   }
 
   const timer_table& timers() const { return timers_; }
+  const job_table& jobs() const { return jobs_; }
   const call_table& calls() const { return calls_; }
   const caller_table& callers() const { return callers_; }
   call_table& calls() { return calls_; }
@@ -109,6 +114,8 @@ class agenda {
   // Converts all loaded entries from the types of the program that saved them (`written`) to this
   // program's (`own`).
   absl::Status adopt(const program_types& written, const program_types& own);
+  // For a shard after that: a snapshot has its jobs among the timers.
+  void separate_jobs();
 
  private:
   friend struct agenda_layout;  // saves and loads it (snapshot_layout.cc)
@@ -132,6 +139,7 @@ class agenda {
   uint64_t now_ = 0, last_id_ = 0;
   std::map<uint64_t, std::string> outputs_;
   timer_table timers_;
+  job_table jobs_;
   call_table calls_;
   caller_table callers_;
   client_table clients_;

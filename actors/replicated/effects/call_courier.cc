@@ -6,6 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "actors/replicated/effects/caller_table.h"
 #include "actors/replicated/types/own_request.h"
+#include "proto/check.h"
 
 namespace troupe {
 namespace {
@@ -60,10 +61,7 @@ std::vector<peer_actor> call_targets::servers_of(const std::string& name) const 
 }
 
 call_courier::call_courier(caf::actor_config& config, raft node, const actor_description* program)
-    : courier(config, std::move(node), *program,
-              {.pause_between_polls = std::chrono::milliseconds(1),
-               .pause_after_failure = std::chrono::milliseconds(50),
-               .longest_pause_between_polls = std::chrono::milliseconds(20)}) {}
+    : courier(config, std::move(node), *program, std::chrono::milliseconds(50)) {}
 
 void call_courier::on_exit() {
   courier::on_exit();
@@ -71,14 +69,16 @@ void call_courier::on_exit() {
   state_problem_.set("");
 }
 
-frames call_courier::query() const {
-  return only(
-      {own_request::pending_calls{}, codec::encode(call_poll{loop_.busy(), loop_.failing()})});
+std::optional<courier::wanted_work> call_courier::wanted() const {
+  const wanted_calls asked{loop_.busy(), loop_.failing()};
+  return wanted_work{bytes_of({own_request::pending_calls{}, codec::encode(asked)}),
+                     result_with(call_batches{.problem = last_problem_})};
 }
 
 bool call_courier::deliver(std::string_view result) {
   auto found = value_in_result<call_batches>(result);
   if (!found) return false;
+  last_problem_ = found->problem;
   state_problem_.set(std::move(found->problem));
   for (const auto& target : found->idle) loop_.on_idle(target);
   for (auto& [target, batch] : found->of_target) {
@@ -102,6 +102,7 @@ void call_courier::on_failed(const std::string& target) {
 
 void call_courier::send_calls(const std::string& target, call_batches::batch batch,
                               bool may_respond_late) {
+  TROUPE_CHECK(!batch.calls.empty(), "only a target with waiting calls has a batch");
   if (!servers_.contains(target)) {
     const auto find = [this, target] { return node_.extension<call_targets>().servers_of(target); };
     auto found = find();

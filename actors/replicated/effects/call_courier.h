@@ -48,7 +48,7 @@ class call_courier final : public courier {
   void on_exit() override;
 
  private:
-  frames query() const override;
+  std::optional<wanted_work> wanted() const override;
   bool deliver(std::string_view result) override;
   std::string describe(const std::string& target) const override;
   void on_failed(const std::string& target) override;
@@ -59,6 +59,7 @@ class call_courier final : public courier {
   std::string types_of(const numbered_entries& messages) const;
 
   std::map<std::string, server_rotation> servers_;  // by target
+  std::string last_problem_;
   problem_slot state_problem_ = node_.make_problem_slot();
 };
 

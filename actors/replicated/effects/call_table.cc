@@ -2,6 +2,7 @@
 
 #include <tuple>
 
+#include "proto/check.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -10,6 +11,8 @@ void call_table::add(const std::string& target, uint64_t id, std::string entry, 
   bytes_ += cost_(entry);
   auto& calls = pending_[target];
   if (calls.empty()) waiting_since_[target] = now;
+  TROUPE_CHECK(calls.empty() || calls.rbegin()->first < id,
+               "the ids of the calls to a target rise, by which it recognizes a repeat");
   calls.emplace_hint(calls.end(), id, std::move(entry));
 }
 
@@ -32,15 +35,15 @@ uint64_t call_table::waiting_since(const std::string& target) const {
 
 // A batch ends where the calls of the next life begin, because it carries one caller id, and that
 // id depends on the life.
-call_batches call_table::oldest(const call_poll& poll, const life_table& lives,
+call_batches call_table::oldest(const wanted_calls& asked, const life_table& lives,
                                 uint64_t now) const {
   constexpr size_t full_batch = 256 << 10, full_answer = 4 << 20;
-  call_batches found{lives.request(now)};
-  for (const auto& target : poll.failing)
+  call_batches found;
+  for (const auto& target : asked.failing)
     if (!pending_.contains(target)) found.idle.insert(target);
   size_t total = 0;
   for (const auto& [target, calls] : pending_) {
-    if (poll.busy.contains(target) || total >= full_answer) continue;
+    if (asked.busy.contains(target) || total >= full_answer) continue;
     const auto identity = lives.identity_of(calls.begin()->first);
     auto& batch = found.of_target[target] = {caller_for(target, identity), waiting_since(target)};
     const auto limit = total + full_batch;
@@ -50,6 +53,7 @@ call_batches call_table::oldest(const call_poll& poll, const life_table& lives,
       total += cost_of(entry);
     }
   }
+  if (!found.of_target.empty()) found.unnamed = lives.request(now);
   return found;
 }
 

@@ -14,11 +14,11 @@
 namespace troupe {
 
 // What a courier asks the state.
-struct call_poll {
+struct wanted_calls {
   std::set<std::string> busy;     // targets to leave out
   std::set<std::string> failing;  // targets of which it wants to know whether calls still wait
 
-  friend auto inspect(auto& f, call_poll& p) { return f(p.busy, p.failing); }
+  friend auto inspect(auto& f, wanted_calls& p) { return f(p.busy, p.failing); }
 };
 
 // What a courier sends next: the oldest calls of some targets.
@@ -33,7 +33,7 @@ struct call_batches {
 
   std::optional<identity_request> unnamed;  // if there is one, no batch may be sent
   std::map<std::string, batch> of_target = {};
-  std::set<std::string> idle = {};  // those of call_poll::failing for which no call waits
+  std::set<std::string> idle = {};  // those of wanted_calls::failing for which no call waits
   std::string problem = {};         // erased_state::problem, for the node's health
   bool takes_late_responses = false;
 
@@ -48,7 +48,7 @@ class call_table {
   static constexpr size_t max_entry_bytes = 8 << 20;
 
   void add(const std::string& target, uint64_t id, std::string entry, uint64_t now);
-  call_batches oldest(const call_poll& poll, const life_table& lives, uint64_t now) const;
+  call_batches oldest(const wanted_calls& asked, const life_table& lives, uint64_t now) const;
   // Removes the call `id` if it is the oldest call to `target`. Otherwise returns false, as for a
   // repeated response.
   bool finish(const std::string& target, uint64_t id);

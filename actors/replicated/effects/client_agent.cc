@@ -10,7 +10,7 @@ namespace troupe {
 namespace {
 
 constexpr char the_clients[] = "clients";  // the only destination
-constexpr std::chrono::milliseconds pause_without_news(20);
+constexpr duration pause_without_news = std::chrono::milliseconds(20);
 
 }  // namespace
 
@@ -21,11 +21,9 @@ client_agent::client_agent(caf::event_based_actor* self, const actor_description
       servers_(std::move(servers)),
       attempt_timeout_(std::min(attempt_timeout, program.client_timeout / 5)),
       // A longer timeout would let the lease end before a report is repeated.
-      loop_({.pause_between_polls = std::chrono::milliseconds(2),
-             .pause_after_failure = std::chrono::milliseconds(20),
+      loop_({.pause_after_failure = news_poller::pause_after_failure,
              .min_timeout = attempt_timeout_,
-             .max_timeout = program.client_timeout / 5,
-             .acknowledgements_poll = true}),
+             .max_timeout = program.client_timeout / 5}),
       next_{session} {}
 
 uint64_t client_agent::number_of(const caf::strong_actor_ptr& sender) {
@@ -97,7 +95,7 @@ void client_agent::note_life(uint64_t life) {
   monitored_.clear();
   next_ = {next_.session};
   written_ = {};
-  loop_.restart_polls();
+  poller_.restart();
 }
 
 void client_agent::advance() {
@@ -112,9 +110,9 @@ void client_agent::advance() {
     alarm_.set_by(self_, renew_at_);
   }
 
-  if (alive_.empty() && loop_.polled() >= written_) return;
-  if (const auto p = loop_.begin_poll(now())) poll(*p);
-  if (const auto at = loop_.next_poll()) alarm_.set_by(self_, *at);
+  if (alive_.empty() && poller_.polled() >= written_) return;
+  if (poller_.begin_poll(now())) poll();
+  if (const auto at = poller_.next_poll()) alarm_.set_by(self_, *at);
 }
 
 void client_agent::watch_lease() {
@@ -140,24 +138,24 @@ void client_agent::ask(Request m, Then then) {
 
 // Fetches the news with a stale read. That is safe, since whatever a member has applied is
 // committed, and the versions keep the news in order.
-void client_agent::poll(const delivery_loop::poll& p) {
+void client_agent::poll() {
   const client_report asking{next_.session, next_.seen, next_.delivered};
   read m{{}, only({own_request::news{}, codec::encode(asking)}), read_mode::stale};
-  m.min_applied = std::max(p.min_applied, written_);
+  m.min_applied = std::max(poller_.polled().next(), written_);
   m.patience = attempt_timeout_;
-  ask(std::move(m), [this, p, about = life_](const std::optional<client_news>& news, log_index at) {
+  ask(std::move(m), [this, about = life_](const std::optional<client_news>& news, log_index at) {
     // If the life has changed since the poll was sent, its answer is discarded: the poll carried
     // the versions of the old life, to which a new life wrongly answers that nothing has changed.
-    if (!news || is_other_life(about)) return loop_.on_poll_failed(p);
+    if (!news || is_other_life(about)) return poller_.on_failure();
     // A replica of an old life may still answer, so only a report tells which life is the present.
     if (is_other_life(news->life())) {
       has_to_report_ = true;
       servers_.on_failure(servers_.position());
-      return loop_.on_poll_failed(p);
+      return poller_.on_failure();
     }
     const bool concerns_us = !news->monitored.empty() || !news->notices.empty();
-    loop_.on_polled(p, at, now());
-    if (!concerns_us) loop_.pause_polls(now() + pause_without_news);
+    poller_.on_polled(at, now(),
+                      concerns_us ? news_poller::pause_between_polls : pause_without_news);
     const bool has_lease = now() < lease_until_;
     if (has_lease) apply_news(*news);
     if (has_lease || !concerns_us) return release_clients(*news, at);

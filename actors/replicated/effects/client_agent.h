@@ -18,6 +18,7 @@
 #include "actors/protocol/messages/alarm.h"
 #include "actors/replicated/effects/client_table.h"
 #include "actors/replicated/effects/delivery_loop.h"
+#include "actors/replicated/effects/news_poller.h"
 #include "actors/replicated/sessions/server_rotation.h"
 #include "actors/replicated/types/actor_description.h"
 #include "caf/event_based_actor.hpp"
@@ -42,7 +43,7 @@ class client_agent {
   instant now() const { return self_->clock().now(); }
   void advance();
   void watch_lease();
-  void poll(const delivery_loop::poll& p);
+  void poll();
   void report();
   template <class Request, class Then>
   void ask(Request m, Then then);
@@ -59,6 +60,7 @@ class client_agent {
   server_rotation servers_;
   const duration attempt_timeout_;
   delivery_loop loop_;
+  news_poller poller_;
   std::map<caf::actor_addr, uint64_t> numbers_;
   std::map<uint64_t, caf::actor_addr> alive_;
   uint64_t last_number_ = 0;

@@ -13,27 +13,27 @@
 namespace troupe {
 namespace {
 
-delivery_loop::options with_timeouts(delivery_loop::options o, const core::timing& timing) {
-  o.min_timeout = front::attempt_timeout(timing);
-  o.max_timeout = 16 * o.min_timeout;
-  return o;
+delivery_loop::options loop_options(duration pause_after_failure, const core::timing& timing) {
+  const auto timeout = front::attempt_timeout(timing);
+  return {pause_after_failure, timeout, 16 * timeout};
 }
 
 }  // namespace
 
 courier::courier(caf::actor_config& config, raft node, const actor_description& program,
-                 delivery_loop::options pauses)
+                 duration pause_after_failure)
     : compat::event_actor(config),
       node_(std::move(node)),
       program_(program),
-      loop_(with_timeouts(pauses, node_.config().timing)) {}
+      loop_(loop_options(pause_after_failure, node_.config().timing)) {}
 
 caf::behavior courier::make_behavior() {
   lifetime::manage(this);
   advance();
-  return {[this](const tick& t) {
-    if (alarm_.on_tick(this, t)) advance();
-  }};
+  return {[this](const wake&) { ask_for_work(); },
+          [this](const tick& t) {
+            if (alarm_.on_tick(this, t)) advance();
+          }};
 }
 
 void courier::on_exit() {
@@ -47,30 +47,34 @@ void courier::count_stalls(size_t count) {
   node_.board()->measured().stalled_deliveries += count - std::exchange(counted_stalls_, count);
 }
 
+// Deliveries often end together, so the query waits for the messages that are in the mailbox.
 void courier::advance() {
-  const auto now = clock().now();
-  loop_.end_pauses(now);
+  loop_.end_pauses(clock().now());
+  resume_deliveries();
   if (const auto at = loop_.next_end_of_pause()) alarm_.set_by(this, *at);
-  if (!has_free_destination()) return;
-  if (const auto p = loop_.begin_poll(now)) poll(*p);
-  if (const auto at = loop_.next_poll()) alarm_.set_by(this, *at);
+  if (!std::exchange(is_about_to_ask_, true)) send(this, wake{});
 }
 
-// What this node has applied is committed, so a stale read is enough.
-void courier::poll(const delivery_loop::poll& p) {
-  read m{{}, query(), read_mode::stale};
-  m.min_applied = p.min_applied;
-  const auto on_outcome = [this, p](const outcome& o) {
-    if (!o.results.empty() && deliver(*o.results.begin()))
-      loop_.on_polled(p, o.index, clock().now());
-    else
-      loop_.on_poll_failed(p);
-    show_stalls();
-    advance();
-  };
-  request(node_.server(), 2 * m.patience, m).then(on_outcome, [on_outcome](const caf::error&) {
-    on_outcome({});
-  });
+// The wait needs no deadline: it ends with the leadership, as this actor does.
+void courier::ask_for_work() {
+  is_about_to_ask_ = false;
+  if (clock().now() < next_query_) return alarm_.set_by(this, next_query_);
+  auto next = wanted();
+  if (!next || next == standing_) return;
+  request(node_.server(), caf::infinite, standing_query{name(), next->query, next->idle_result})
+      .then([this, number = ++asked_](const outcome& o) { on_answer(number, o); },
+            [](const caf::error&) { /* the node has stopped */ });
+  standing_ = std::move(next);
+}
+
+// The answer to an older query may name work that has begun since, which `deliver` leaves out.
+void courier::on_answer(uint64_t number, const outcome& o) {
+  constexpr std::chrono::milliseconds pause_after_bad_answer(200);
+  if (number == asked_) standing_.reset();
+  const bool is_good = o.results.empty() ? number != asked_ : deliver(*o.results.begin());
+  if (!is_good) next_query_ = clock().now() + pause_after_bad_answer;
+  show_stalls();
+  advance();
 }
 
 void courier::write(const peer_actor& server, const std::string& to, frames command,

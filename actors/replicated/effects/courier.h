@@ -1,8 +1,14 @@
-// The base of the actors that deliver a replicated actor's outputs and calls while this node leads.
-// It runs a delivery_loop: it polls this node's state, and shows stalls in the node's health.
+// The base of the actors that deliver outputs, calls and tasks while this node leads. It runs a
+// delivery_loop, and shows stalls in the node's health.
+//
+// A courier tells the state machine actor what it has room for, by a standing_query. The first
+// answer after the election has what earlier leaders have left. From then on, the state machine
+// repeats the query after each batch, and so hands new work over in the turn in which it applies
+// it.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,15 +31,21 @@ class courier : public compat::event_actor {
  protected:
   using on_result = std::function<void(std::string_view result)>;
 
-  // `program` must outlive the actor. The timeouts in `pauses` are set from the node's timing.
+  // `program` must outlive the actor.
   courier(caf::actor_config& config, raft node, const actor_description& program,
-          delivery_loop::options pauses);
+          duration pause_after_failure);
 
-  virtual bool has_free_destination() const { return true; }
-  // The query for the items of all destinations that are not busy.
-  virtual frames query() const = 0;
+  struct wanted_work {
+    std::string query;        // for the items of all destinations that are not busy
+    std::string idle_result;  // its result while the courier has nothing to do or to learn
+    bool operator==(const wanted_work&) const = default;
+  };
+  // Nothing if no destination is free.
+  virtual std::optional<wanted_work> wanted() const = 0;
   // Begins to deliver the items in the query's result. False if the result cannot be read.
   virtual bool deliver(std::string_view result) = 0;
+  // Begins the deliveries that need no further item, if their destinations are free.
+  virtual void resume_deliveries() {}
   // What goes to this destination, for people: "outputs", "calls to bank".
   virtual std::string describe(const std::string& to) const = 0;
   virtual void on_failed(const std::string& /*to*/) {}
@@ -57,12 +69,17 @@ class courier : public compat::event_actor {
 
  private:
   void advance();
-  void poll(const delivery_loop::poll& p);
+  void ask_for_work();
+  void on_answer(uint64_t number, const outcome& o);
   void show_stalls();
   void count_stalls(size_t count);
   std::string text_of(const delivery_loop::stall& s) const;
 
   alarm alarm_;
+  bool is_about_to_ask_ = false;
+  std::optional<wanted_work> standing_;  // the newest query, until it is answered
+  uint64_t asked_ = 0;                   // the number of that query
+  instant next_query_ = instant::min();  // after a result that could not be read
   size_t counted_stalls_ = 0;
   problem_slot problem_ = node_.make_problem_slot();
 };

@@ -3,54 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "proto/check.h"
+
 namespace troupe {
 
-// -- polls ----------------------------------------------------------------------------------------
-
-std::optional<instant> delivery_loop::next_poll() const {
-  if (has_immediate_poll_) return std::nullopt;
-  if (owes_poll_) return retry_at_;
-  if (has_waiting_poll_) return std::nullopt;
-  return std::max(pause_until_, retry_at_);
-}
-
-std::optional<delivery_loop::poll> delivery_loop::begin_poll(instant now) {
-  if (const auto due = next_poll(); !due || now < *due) return std::nullopt;
-  if (std::exchange(owes_poll_, false)) {
-    has_immediate_poll_ = true;
-    return poll{{}, now, deliveries_};
-  }
-  has_waiting_poll_ = true;
-  return poll{polled_.next(), now, deliveries_};
-}
-
-void delivery_loop::on_polled(const poll& p, log_index at, instant now) {
-  bool& is_under_way = p.min_applied ? has_waiting_poll_ : has_immediate_poll_;
-  is_under_way = false;
-  // If a delivery has ended during the poll, the poll has left out a destination that is free now.
-  // The state at `at` may have items for that destination, so `at` must not count as polled.
-  const bool has_delivery_ended = p.deliveries != deliveries_;
-  if (!has_delivery_ended) polled_ = std::max(polled_, at);
-  if (!idle_since_) idle_since_ = now;
-  const auto backoff = std::min((now - *idle_since_) / 100, options_.longest_pause_between_polls);
-  pause_until_ = now + std::max(options_.pause_between_polls, backoff);
-}
-
-// The pause counts from the beginning of the poll, so none follows a poll that has waited long.
-void delivery_loop::on_poll_failed(const poll& p) {
-  if (p.min_applied) {
-    has_waiting_poll_ = false;
-  } else {
-    has_immediate_poll_ = false;
-    owes_poll_ = true;
-  }
-  retry_at_ = std::max(retry_at_, p.began + options_.pause_after_failure);
-}
-
-// -- deliveries -----------------------------------------------------------------------------------
-
 bool delivery_loop::begin_delivery(const std::string& to) {
-  idle_since_.reset();
   auto& d = destinations_[to];
   d.timeout = std::max(d.timeout, options_.min_timeout);
   return !std::exchange(d.is_busy, true);
@@ -61,6 +18,10 @@ bool delivery_loop::is_busy(const std::string& to) const {
   return found != destinations_.end() && found->second.is_busy;
 }
 
+bool delivery_loop::is_delivering(const std::string& to) const {
+  return is_busy(to) && !destinations_.at(to).pauses_until;
+}
+
 std::set<std::string> delivery_loop::busy() const {
   std::set<std::string> found;
   for (const auto& [to, d] : destinations_)
@@ -69,6 +30,7 @@ std::set<std::string> delivery_loop::busy() const {
 }
 
 duration delivery_loop::begin_attempt(const std::string& to, instant now) {
+  TROUPE_CHECK(is_delivering(to), "an attempt belongs to a delivery");
   auto& d = destinations_.at(to);
   d.attempt_began = now;
   return d.timeout;
@@ -81,14 +43,16 @@ void delivery_loop::on_progress(const std::string& to) {
 }
 
 void delivery_loop::on_acknowledged(const std::string& to) {
+  TROUPE_CHECK(is_delivering(to), "each delivery ends once");
   on_progress(to);
   auto& d = destinations_.at(to);
-  end_delivery(d);
+  d.end_delivery();
   d.timeout /= 2;
   if (d.timeout <= options_.min_timeout) destinations_.erase(to);
 }
 
 bool delivery_loop::on_failure(const std::string& to, std::string why, instant now) {
+  TROUPE_CHECK(is_delivering(to), "each delivery ends once");
   auto& d = destinations_.at(to);
   d.pauses_until = now + options_.pause_after_failure;
   // Only a slow failure lengthens the timeout, since a quick refusal says nothing about speed. Half
@@ -116,7 +80,7 @@ void delivery_loop::on_idle(const std::string& to) {
 
 void delivery_loop::end_pauses(instant now) {
   for (auto& [to, d] : destinations_)
-    if (d.pauses_until && *d.pauses_until <= now) end_delivery(d);
+    if (d.pauses_until && *d.pauses_until <= now) d.end_delivery();
 }
 
 std::optional<instant> delivery_loop::next_end_of_pause() const {
@@ -126,13 +90,10 @@ std::optional<instant> delivery_loop::next_end_of_pause() const {
   return first;
 }
 
-void delivery_loop::end_delivery(destination& d) {
-  d.is_busy = false;
-  d.pauses_until.reset();
-  d.attempt_began.reset();
-  if (options_.acknowledgements_poll) return;
-  ++deliveries_;
-  owes_poll_ = true;
+void delivery_loop::destination::end_delivery() {
+  is_busy = false;
+  pauses_until.reset();
+  attempt_began.reset();
 }
 
 std::vector<delivery_loop::stall> delivery_loop::stalls() const {

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/replicated/effects/news_poller.h"
+
 namespace troupe {
 namespace {
 
@@ -9,7 +11,6 @@ using namespace std::chrono_literals;
 
 class delivery_loop_test : public testing::Test {
  protected:
-  delivery_loop::poll poll() { return loop_.begin_poll(now_).value(); }
   // An attempt of a new delivery fails after `took`, and the pause passes. Returns its timeout.
   duration fail_after(duration took, const std::string& to = "a") {
     EXPECT_TRUE(loop_.begin_delivery(to));
@@ -25,69 +26,10 @@ class delivery_loop_test : public testing::Test {
     loop_.on_acknowledged(to);
   }
 
-  delivery_loop loop_{{.pause_between_polls = 2ms,
-                       .pause_after_failure = 50ms,
-                       .min_timeout = 2s,
-                       .max_timeout = 8s}};
+  delivery_loop loop_{{.pause_after_failure = 50ms, .min_timeout = 2s, .max_timeout = 8s}};
   instant now_{1h};
   int new_stalls_ = 0;
 };
-
-TEST_F(delivery_loop_test, one_poll_waits_for_the_next_entry_after_a_pause) {
-  const auto first = poll();
-  EXPECT_EQ(first.min_applied, log_index(1));
-  EXPECT_FALSE(loop_.begin_poll(now_ + 1h));
-  loop_.on_polled(first, log_index(7), now_);
-  loop_.pause_polls(now_ + 20ms);
-  EXPECT_FALSE(loop_.begin_poll(now_ + 19ms));
-  now_ += 20ms;
-  const auto second = poll();
-  EXPECT_EQ(second.min_applied, log_index(8));
-  loop_.on_polled(second, log_index(9), now_);
-  EXPECT_EQ(loop_.next_poll(), now_ + 2ms);
-}
-
-TEST_F(delivery_loop_test, only_a_poll_that_fails_quickly_is_followed_by_a_pause) {
-  loop_.on_poll_failed(poll());
-  EXPECT_FALSE(loop_.begin_poll(now_ + 49ms));
-  now_ += 50ms;
-  const auto in_vain = poll();
-  now_ += 5s;
-  loop_.on_poll_failed(in_vain);
-  EXPECT_EQ(poll().min_applied, log_index(1));
-}
-
-TEST_F(delivery_loop_test, a_poll_that_does_not_wait_follows_each_delivery_until_one_is_answered) {
-  poll();
-  succeed();
-  const auto immediate = poll();
-  EXPECT_FALSE(immediate.min_applied);
-  EXPECT_FALSE(loop_.next_poll());
-  loop_.on_poll_failed(immediate);
-  now_ += 50ms;
-  const auto again = poll();
-  EXPECT_FALSE(again.min_applied);
-  loop_.on_polled(again, log_index(7), now_);
-  EXPECT_FALSE(loop_.next_poll()) << "the first poll still waits";
-}
-
-TEST_F(delivery_loop_test, no_poll_follows_a_delivery_whose_acknowledgement_brings_the_next_items) {
-  delivery_loop loop({.acknowledgements_poll = true});
-  ASSERT_TRUE(loop.begin_poll(now_));
-  loop.begin_delivery("a");
-  loop.on_acknowledged("a");
-  EXPECT_FALSE(loop.next_poll());
-}
-
-TEST_F(delivery_loop_test, an_entry_is_polled_again_if_its_poll_left_out_a_free_destination) {
-  loop_.begin_delivery("a");
-  const auto without_a = poll();
-  loop_.on_acknowledged("a");
-  loop_.on_polled(poll(), log_index(7), now_);
-  loop_.on_polled(without_a, log_index(8), now_);
-  now_ += 20ms;
-  EXPECT_EQ(poll().min_applied, log_index(8));
-}
 
 TEST_F(delivery_loop_test, a_destination_is_busy_until_its_pause_is_over_and_holds_up_no_other) {
   EXPECT_TRUE(loop_.begin_delivery("a"));
@@ -146,20 +88,23 @@ TEST_F(delivery_loop_test, a_stall_ends_when_nothing_waits_for_its_destination) 
   EXPECT_EQ(loop_.stalls().at(0).to, "b");
 }
 
-TEST(delivery_backoff_test, polls_that_find_nothing_become_rarer_until_the_next_delivery) {
-  using std::chrono::milliseconds;
-  delivery_loop loop(
-      {.pause_between_polls = milliseconds(1), .longest_pause_between_polls = milliseconds(50)});
-  const auto pause_after_poll_at = [&](int ms) {
-    const auto at = instant() + milliseconds(ms);
-    loop.on_polled({}, log_index(1), at);
-    return (loop.next_poll().value_or(at) - at) / milliseconds(1);
-  };
-  EXPECT_EQ(pause_after_poll_at(0), 1);
-  EXPECT_EQ(pause_after_poll_at(1000), 10);
-  EXPECT_EQ(pause_after_poll_at(9000), 50);
-  loop.begin_delivery("shard");
-  EXPECT_EQ(pause_after_poll_at(9100), 1);
+TEST(news_poller_test, one_poll_is_under_way_at_a_time_and_a_pause_follows_its_answer) {
+  news_poller poller;
+  const instant now(1h);
+  ASSERT_TRUE(poller.begin_poll(now));
+  EXPECT_FALSE(poller.begin_poll(now + 1h));
+  poller.on_polled(log_index(7), now, 20ms);
+  EXPECT_EQ(poller.polled(), log_index(7));
+  EXPECT_FALSE(poller.begin_poll(now + 19ms));
+  EXPECT_TRUE(poller.begin_poll(now + 20ms));
+}
+
+TEST(news_poller_test, the_pause_after_a_failure_counts_from_the_beginning_of_the_poll) {
+  news_poller poller;
+  const instant now(1h);
+  ASSERT_TRUE(poller.begin_poll(now));
+  poller.on_failure();
+  EXPECT_EQ(poller.next_poll(), now + news_poller::pause_after_failure);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "actors/replicated/effects/agenda.h"
 #include "actors/replicated/types/own_request.h"
+#include "proto/check.h"
 
 namespace troupe {
 namespace {
@@ -16,8 +17,7 @@ constexpr std::chrono::seconds min_response_timeout(10);
 
 output_courier::output_courier(caf::actor_config& config, raft node,
                                const actor_description* program, caf::actor receiver)
-    : courier(config, std::move(node), *program,
-              {.pause_after_failure = std::chrono::milliseconds(200)}),
+    : courier(config, std::move(node), *program, std::chrono::milliseconds(200)),
       receiver_(std::move(receiver)),
       response_timeout_(min_response_timeout) {}
 
@@ -27,22 +27,26 @@ void output_courier::on_exit() {
   receiver_ = nullptr;
 }
 
-bool output_courier::has_free_destination() const { return !loop_.is_busy(the_outputs); }
-
-frames output_courier::query() const { return only({own_request::outputs{delivered_}}); }
+std::optional<courier::wanted_work> output_courier::wanted() const {
+  if (loop_.is_busy(the_outputs)) return std::nullopt;
+  return wanted_work{bytes_of({own_request::outputs{delivered_}}), result_with(output_batch())};
+}
 
 // An acknowledgement that has failed comes before further outputs, so that a failover repeats few.
+void output_courier::resume_deliveries() {
+  if (acknowledged_ < delivered_ && loop_.begin_delivery(the_outputs)) acknowledge();
+}
+
 bool output_courier::deliver(std::string_view result) {
-  auto found = value_in_result<output_batch>(result).value_or(output_batch());
-  const bool owes_acknowledgement = acknowledged_ < delivered_;
-  if (found.outputs.empty() && !owes_acknowledgement) return true;
-  loop_.begin_delivery(the_outputs);
-  if (found.unnamed && program_.outputs_have_life) {
-    store_identity(the_outputs, *found.unnamed);
+  auto found = value_in_result<output_batch>(result);
+  if (!found) return false;
+  const bool is_free = loop_.begin_delivery(the_outputs);
+  TROUPE_CHECK(is_free, "the courier has one query for outputs, and only between its deliveries");
+  if (found->unnamed && program_.outputs_have_life) {
+    store_identity(the_outputs, *found->unnamed);
     return true;
   }
-  batch_ = {.life = found.life};
-  if (!owes_acknowledgement) batch_.outputs = std::move(found.outputs);
+  batch_ = {.life = found->life, .outputs = std::move(found->outputs)};
   send_more();
   return true;
 }
@@ -78,6 +82,8 @@ void output_courier::on_response(size_t position, instant sent, const caf::error
     batch_.answered.insert(position);
   }
   while (batch_.answered.erase(batch_.oldest) != 0) {
+    TROUPE_CHECK(batch_.outputs[batch_.oldest].first > delivered_,
+                 "one courier repeats no output that has had its response");
     delivered_ = batch_.outputs[batch_.oldest++].first;
     is_probing_ = batch_.failure.has_value();
     on_progress(the_outputs);

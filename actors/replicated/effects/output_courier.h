@@ -21,7 +21,7 @@ class output_courier final : public courier {
   void on_exit() override;
 
  private:
-  // The outputs of one poll, and positions in them.
+  // The outputs of one answer, and positions in them.
   struct batch_state {
     uint64_t life = 0;
     numbered_entries outputs;
@@ -33,8 +33,8 @@ class output_courier final : public courier {
     duration longest_wait{};  // for a response
   };
 
-  bool has_free_destination() const override;
-  frames query() const override;
+  std::optional<wanted_work> wanted() const override;
+  void resume_deliveries() override;
   bool deliver(std::string_view result) override;
   std::string describe(const std::string& to) const override { return to; }
 

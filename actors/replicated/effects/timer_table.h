@@ -1,5 +1,4 @@
-// The pending timers of a replicated actor. Replicated state. There may be millions, so snapshots
-// and digests read them in small steps.
+// The pending timers of a replicated actor. Replicated state.
 #pragma once
 
 #include <optional>
@@ -8,7 +7,6 @@
 #include <utility>
 
 #include "../../cow_map.h"
-#include "../sessions/snapshot_section.h"
 #include "../types/value_size.h"
 
 namespace troupe {
@@ -34,11 +32,7 @@ class timer_table {
   const timers_by_id& all() const { return timers_; }
   // When each timer is due, and its id.
   const std::set<std::pair<uint64_t, uint64_t>>& by_time() const { return by_time_; }
-
-  // The bytes of all() as a value, after `before`.
-  section_content save(std::string before) const;
-  // The id, due time and type of each timer, between `before` and `after`.
-  byte_pieces outline(std::string before, std::string after) const;
+  uint64_t saved_bytes() const { return saved_bytes_; }
 
  private:
   void index(uint64_t id, const timer& t);

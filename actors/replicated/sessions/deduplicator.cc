@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/replicated/sessions/snapshot_section.h"
+#include "proto/check.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -127,6 +128,7 @@ void deduplicator::continue_bundle(log_index first, frames_view commands, frames
 // Collects the results of the next `count` commands of a new bundle. After the last command, the
 // session table keeps them, unless the inner machine had applied some before the restart.
 void deduplicator::add_results(uint32_t count, frames_view results) {
+  TROUPE_CHECK(bundle_.is_new && count <= bundle_.left, "only a new bundle's commands are applied");
   bundle_.left -= count;
   bundle_.results.add_all(results);
   const bool has_results = bundle_.header_at >= held_;

@@ -1,54 +1,50 @@
 #include "actors/replicated/sessions/request_intake.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace troupe {
 
-request_intake::pushed request_intake::push(encoded_request& request, frames_view items,
-                                            const std::optional<shared_rounds>& rounds) {
+bool request_intake::backlog::satisfies(const bundle_pacer::awaited& awaited) const {
+  if (requests.empty()) return false;
+  const bool fills_bundle =
+      requests.size() >= bundle_pacer::many_calls || bytes >= bundle_pacer::many_bytes;
+  const bool is_late = requests.back().arrived >= awaited.until;
+  return has_read || fills_bundle || is_late || requests.size() >= awaited.calls;
+}
+
+// A request that is too large by itself gets to the front, which says so.
+request_intake::pushed request_intake::push(encoded_request& request) {
   const std::lock_guard lock(mutex_);
   if (is_closed_) return pushed::closed;
-  // A request that is too large by itself gets to the front, which says so.
-  if (bytes() >= max_waiting_bytes) return pushed::full;
-  // Under the mutex, or the round could take the others and leave this request without a wake-up.
-  const bool awaits_round = rounds && rounds->on_request(request.arrived);
-  has_read_ |= request.kind->is_read;
-  waiting_.items.add_all(items);
-  waiting_.requests.push_back(std::move(request));
-  if (!is_asleep_ || !is_due(awaits_round)) return pushed::waits;
-  is_asleep_ = false;
+  if (bytes_of_group_[request.group] >= max_waiting_bytes) return pushed::full;
+  const auto bytes = request.items.bytes().size() + sizeof request;
+  bytes_of_group_[request.group] += bytes;
+  backlog_.bytes += bytes;
+  backlog_.has_read |= request.kind->is_read;
+  backlog_.requests.push_back(std::move(request));
+  if (!sleeps_for_ || !backlog_.satisfies(*sleeps_for_)) return pushed::waits;
+  sleeps_for_.reset();
   return pushed::wakes_front;
 }
 
-request_intake::load request_intake::take() {
+std::vector<encoded_request> request_intake::take() {
   const std::lock_guard lock(mutex_);
-  has_read_ = is_asleep_ = false;
-  return std::exchange(waiting_, {});
+  sleeps_for_.reset();
+  std::ranges::fill(bytes_of_group_, 0);
+  return std::exchange(backlog_, {}).requests;
 }
 
-bool request_intake::sleep(bundle_pacer::awaited what) {
+bool request_intake::sleep(bundle_pacer::awaited awaited) {
   const std::lock_guard lock(mutex_);
-  awaited_ = what;
-  is_asleep_ = !is_due(/*awaits_round=*/false);
-  return is_asleep_;
+  if (backlog_.satisfies(awaited)) return false;
+  sleeps_for_ = awaited;
+  return true;
 }
 
 void request_intake::close() {
   const std::lock_guard lock(mutex_);
   is_closed_ = true;
-}
-
-size_t request_intake::bytes() const {
-  return waiting_.items.bytes().size() + waiting_.requests.size() * sizeof(encoded_request);
-}
-
-// A read wakes the front at once, and so do enough writes for a bundle of their own.
-bool request_intake::is_due(bool awaits_round) const {
-  const auto& all = waiting_.requests;
-  if (all.empty()) return false;
-  if (has_read_ || all.size() >= bundle_pacer::many_calls || bytes() >= bundle_pacer::many_bytes)
-    return true;
-  return !awaits_round && (all.size() >= awaited_.calls || all.back().arrived >= awaited_.until);
 }
 
 }  // namespace troupe

@@ -8,56 +8,55 @@
 #include <vector>
 
 #include "actors/replicated/sessions/bundle_pacer.h"
-#include "actors/replicated/sessions/shared_rounds.h"
 #include "actors/replicated/types/request_kind.h"
 #include "actors/runtime/compat/interception.h"
 
 namespace troupe {
 
-// The bound on the requests in a front's intake, and again on those in its request_queue, including
-// an estimate for each caller. Further requests are answered `busy`.
+// The bound on a group's requests in a front's intake, and again on those in its request_queue,
+// including an estimate for each caller. Further requests are answered `busy`.
 inline constexpr size_t max_waiting_bytes = 32 << 20;
 
 struct encoded_request {
   compat::requester from;
   const request_kind* kind = nullptr;
   instant arrived;
+  size_t group = 0;                  // as in front_options::group_of
   std::optional<uint64_t> tag = {};  // nullopt: the message cannot be encoded
-  uint32_t count = 0;                // of its commands or queries
+  frames items = {};                 // its commands or queries
   trace_context trace = {};
   std::optional<std::string> key = {};  // for idempotency
 };
 
-// Thread safe.
+// Thread safe. The front is awake from take() until sleep(). While it sleeps, the one sender whose
+// request completes what it awaits must wake it.
 class request_intake {
  public:
-  struct load {
-    std::vector<encoded_request> requests;
-    frames items;  // of all requests, in their order
-  };
-  enum class pushed { wakes_front, waits, full, closed };
+  enum class pushed : uint8_t { wakes_front, waits, full, closed };
 
-  // Moves from `request`, unless the result is `full` or `closed`. A front that waits for the next
-  // of its `rounds` is woken by that.
-  pushed push(encoded_request& request, frames_view items,
-              const std::optional<shared_rounds>& rounds);
-  // No push wakes the front from now on, until it calls sleep().
-  load take();
-  // Lets the pushes wake the front again, once they have brought what it awaits. Returns false if
-  // that is here already.
-  bool sleep(bundle_pacer::awaited what);
+  explicit request_intake(size_t groups) : bytes_of_group_(groups) {}
+
+  // Moves from `request`, unless the result is `full` or `closed`.
+  pushed push(encoded_request& request);
+  std::vector<encoded_request> take();
+  // Returns false if the awaited requests are here already; the front then stays awake.
+  bool sleep(bundle_pacer::awaited awaited);
   // Accepts no further request.
   void close();
 
  private:
-  size_t bytes() const;
-  bool is_due(bool awaits_round) const;
+  struct backlog {
+    bool satisfies(const bundle_pacer::awaited& awaited) const;
+
+    std::vector<encoded_request> requests;
+    size_t bytes = 0;
+    bool has_read = false;
+  };
 
   std::mutex mutex_;
-  load waiting_;
-  bool has_read_ = false;
-  bundle_pacer::awaited awaited_;
-  bool is_asleep_ = true;
+  backlog backlog_;
+  std::vector<size_t> bytes_of_group_;                              // in the backlog
+  std::optional<bundle_pacer::awaited> sleeps_for_{std::in_place};  // nothing: the front is awake
   bool is_closed_ = false;
 };
 

@@ -5,6 +5,7 @@
 
 #include "actors/protocol/messages/patience.h"
 #include "actors/replicated/types/entries.h"
+#include "proto/check.h"
 
 namespace troupe {
 namespace {
@@ -34,15 +35,16 @@ retry_queue<request_queue::bundle> new_lane(uint64_t session) {
 
 }  // namespace
 
-request_queue::request_queue(duration timeout, uint64_t session, bool repeats_postponed,
-                             observer on_response)
-    : timeout_(timeout),
-      repeats_postponed_(repeats_postponed),
-      on_response_(std::move(on_response)),
-      lanes_{new_lane(session), new_lane(session)} {}
+request_queue::request_queue(options o, reply_queue& replies, wave_pacer& waves, size_t group)
+    : options_(std::move(o)),
+      replies_(replies),
+      waves_(waves),
+      group_(group),
+      lanes_{new_lane(options_.session), new_lane(options_.session)} {}
 
-void request_queue::add(encoded_request request, frames_view items, uint64_t sender_number) {
-  auto& [from, kind, now, tag, count, trace, key] = request;
+void request_queue::add(encoded_request request, uint64_t sender_number) {
+  auto& [from, kind, now, group, tag, items, trace, key] = request;
+  waves_.on_request();
   replies_.on_request();
   pacer_.on_request();
   const auto cost = items.bytes().size() + call_cost;
@@ -71,17 +73,17 @@ void request_queue::add(encoded_request request, frames_view items, uint64_t sen
     r.after = std::max(r.after, earlier->number);
   }
   r.items.add_all(items);
-  r.calls.push_back({std::move(from), kind, *tag, count, sender_number, r.deadline, now});
+  r.calls.push_back({std::move(from), kind, *tag, items.size(), sender_number, r.deadline, now});
 }
 
 void request_queue::refuse(encoded_request& request, raft_errc why) const {
-  if (on_response_) on_response_(request.kind->type, {}, /*is_error=*/true);
+  if (options_.on_response) options_.on_response(request.kind->type, {}, /*is_error=*/true);
   request.from.respond_in(nullptr, request.kind->respond({why, request.tag.value_or(0), {}, {}}));
 }
 
 request_queue::bundle& request_queue::open_bundle(lane l, instant now) {
   auto& all = lanes_[l];
-  const auto deadline = now + bounded(timeout_);
+  const auto deadline = now + bounded(options_.timeout);
   if (!all.empty() && has_room(all.newest()) && all.newest().deadline >= deadline)
     return all.newest();
   auto& r = all.add(l == writes ? retry_kind::bundle : retry_kind::read, deadline + gathering_time);
@@ -89,29 +91,31 @@ request_queue::bundle& request_queue::open_bundle(lane l, instant now) {
   return r;
 }
 
-request_queue::bundle* request_queue::next(lane l, instant now) {
+request_queue::bundle* request_queue::next(lane l, pace how, instant now) {
   auto* r = lanes_[l].next(now);
   if (r == nullptr || !may_send(l, *r)) return nullptr;
   if (l == reads) return r;
-  if (r == &lanes_[l].newest() && held_until(now)) return nullptr;
-  if (rounds_ && !may_await_round())
-    rounds_->leave();
-  else if (rounds_ && !rounds_->may_send(now))
+  if (r == &lanes_[l].newest() && held_until(how, now)) return nullptr;
+  if (!may_await_wave())
+    waves_.leave(group_);
+  else if (how == pace::hold)
     return nullptr;
+  else
+    waves_.on_sent(group_, r->calls.size(), now);
   pacer_.on_sent(now);
   return r;
 }
 
-// A shard that fails or has a backlog stays out of the rounds, so that it holds up no other.
-bool request_queue::may_await_round() {
+// A group that fails or has a backlog stays out of the waves, so that it holds up no other.
+bool request_queue::may_await_wave() {
   auto& all = lanes_[writes];
   return all.size() == 1 && !all.is_retrying() && has_room(all.newest()) &&
          all.newest().calls.size() < bundle_pacer::many_calls;
 }
 
-std::optional<instant> request_queue::held_until(instant now) {
+std::optional<instant> request_queue::held_until(pace how, instant now) {
   auto& all = lanes_[writes];
-  if (all.empty() || (rounds_ && rounds_->is_busy())) return std::nullopt;
+  if (all.empty() || how != pace::free) return std::nullopt;
   const auto& r = all.newest();
   return has_room(r) ? pacer_.holds(r.calls.size(), r.opened, all.size() > 1, now) : std::nullopt;
 }
@@ -134,7 +138,7 @@ instant request_queue::next_deadline(instant now) {
 
 bool request_queue::may_send(lane l, const bundle& r) const {
   const auto bundles_ahead = r.number - lanes_[l].oldest().number;
-  const size_t max_in_flight = l == reads || repeats_postponed_ ? 1 : max_writes;
+  const size_t max_in_flight = l == reads || options_.repeats_postponed ? 1 : max_writes;
   if (bundles_ahead >= max_in_flight) return false;
   const auto& others = lanes_[other(l)];
   // A bundle that was given up is sent only while another bundle waits for it.
@@ -158,7 +162,7 @@ bool request_queue::settle_oldest(lane l, instant now) {
   auto& oldest = lanes_[l].oldest();
   if (oldest.is_finished()) {
     if (l == writes) pacer_.on_answered(oldest.calls.size(), now);
-    if (l == writes && rounds_) rounds_->on_answered(oldest.calls.size(), now);
+    if (l == writes) waves_.on_answered(group_, now);
     if (l == writes && keep_postponed(now)) {
       lanes_[l].pause_until(now + pause_after_postponement);
       if (move_postponed_to_next()) return true;
@@ -196,10 +200,10 @@ bool request_queue::settle_oldest(lane l, instant now) {
 bool request_queue::keep_postponed(instant now) {
   auto& r = lanes_[writes].oldest();
   const auto is_postponed = [](std::string_view result) { return result == postponed_result(); };
-  if (!repeats_postponed_ || r.code != raft_errc::none || r.results.size() != r.calls.size() ||
-      std::ranges::none_of(r.results, is_postponed))
+  if (!options_.repeats_postponed || r.code != raft_errc::none ||
+      r.results.size() != r.calls.size() || std::ranges::none_of(r.results, is_postponed))
     return false;
-  const auto next_answer_by = now + pause_after_postponement + bounded(timeout_) / 10;
+  const auto next_answer_by = now + pause_after_postponement + bounded(options_.timeout) / 10;
   bundle answered;
   const auto items = std::exchange(r.items, {}), results = std::exchange(r.results, {});
   auto item = items.begin(), result = results.begin();
@@ -245,24 +249,26 @@ void request_queue::abandon() {
       respond_to(l, r, r.is_finished() ? r.code : why);
     }
   }
-  replies_.deliver_all();
 }
 
 void request_queue::respond_to(lane l, bundle& r, raft_errc code) {
-  bytes_ -= std::exchange(r.items, {}).bytes().size() + r.calls.size() * call_cost;
+  const auto cost = std::exchange(r.items, {}).bytes().size() + r.calls.size() * call_cost;
+  TROUPE_CHECK(cost <= bytes_, "the queue counts the bytes of each request until its response");
+  bytes_ -= cost;
   const bool has_results = code == raft_errc::none;
   const bool has_no_effect = !r.is_finished() && !r.may_take_effect();
   auto index = has_results ? r.index : log_index();
   auto rest = has_results ? frames_view(r.results) : frames_view();
   for (auto& c : std::exchange(r.calls, {})) {
     const auto sender = senders_.find(c.from.sender().get());
+    TROUPE_CHECK(sender != senders_.end(), "each request gets one response");
     if (--sender->second.calls == 0) senders_.erase(sender);
     if (l == writes && has_results) index += c.count;
     const auto results = take_front(rest, c.count);
     auto response = c.kind->respond({code, c.tag, index, results, has_no_effect});
-    if (on_response_)
-      on_response_(c.kind->type, responded_at_ - c.arrived,
-                   results.empty() || !(*results.begin()).starts_with(value_follows));
+    if (options_.on_response)
+      options_.on_response(c.kind->type, responded_at_ - c.arrived,
+                           results.empty() || !(*results.begin()).starts_with(value_follows));
     replies_.add(std::move(c.from), std::move(response), results.bytes().size());
   }
 }

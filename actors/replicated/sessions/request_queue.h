@@ -1,5 +1,5 @@
-// The requests that a front (front.h) has not answered yet, gathered in bundles. Each bundle
-// becomes one `propose` or `read`.
+// The requests that a session (front_session.h) has not answered yet, gathered in bundles. Each
+// bundle becomes one `propose` or `read`.
 //
 // Writes and reads have a lane each, in which bundles are answered in order. A bundle waits for a
 // bundle of the other lane only if that has an earlier request of one of its senders. So each
@@ -15,7 +15,7 @@
 #include "actors/replicated/sessions/reply_queue.h"
 #include "actors/replicated/sessions/request_intake.h"
 #include "actors/replicated/sessions/retry_queue.h"
-#include "actors/replicated/sessions/shared_rounds.h"
+#include "actors/replicated/sessions/wave_pacer.h"
 #include "actors/replicated/types/request_kind.h"
 
 namespace troupe {
@@ -51,30 +51,34 @@ class request_queue {
   // call it.
   using observer = std::function<void(uint32_t type, duration latency, bool is_error)>;
 
-  // With `repeats_postponed`, a write that gets postponed_result() is sent again. Only one bundle
-  // of writes is in flight then, since a later one could overtake that write.
-  request_queue(duration timeout, uint64_t session, bool repeats_postponed = false,
-                observer on_response = {});
+  struct options {
+    duration timeout;
+    uint64_t session = 0;
+    // A write that gets postponed_result() is sent again. Only one bundle of writes is in flight
+    // then, since a later one could overtake that write.
+    bool repeats_postponed = false;
+    observer on_response = {};
+  };
+
+  // The queues of all groups of a front share `replies` and `waves`.
+  request_queue(options o, reply_queue& replies, wave_pacer& waves, size_t group);
 
   // Adds a request to a bundle. A request that cannot be encoded or does not fit is refused at
   // once.
-  void add(encoded_request request, frames_view items, uint64_t sender_number);
+  void add(encoded_request request, uint64_t sender_number);
   // Responds to a request that was not added. Thread safe.
   void refuse(encoded_request& request, raft_errc why) const;
 
   retry_queue<bundle>& bundles(lane l) { return lanes_[l]; }
-  reply_queue& replies() { return replies_; }
-  // While they are busy, they pace the bundles of writes in place of the bundle_pacer.
-  std::optional<shared_rounds>& rounds() { return rounds_; }
   // The bundle that is to be sent now, if any.
-  bundle* next(lane l, instant now);
+  bundle* next(lane l, pace how, instant now);
   // Responds to the callers of the oldest bundles that are finished or past their deadline.
   void respond(instant now);
   // Responds to the callers of all bundles, finished or not. Called when the front exits.
   void abandon();
   bool has_callers() const { return !senders_.empty(); }
   // When the newest bundle of writes leaves at the latest, if it waits for more (bundle_pacer.h).
-  std::optional<instant> held_until(instant now);
+  std::optional<instant> held_until(pace how, instant now);
   // The requests that would let it leave before that time.
   bundle_pacer::awaited awaited();
   // The first deadline that has not passed.
@@ -88,20 +92,19 @@ class request_queue {
 
   bundle& open_bundle(lane l, instant now);
   bool may_send(lane l, const bundle& r) const;
-  bool may_await_round();
+  bool may_await_wave();
   bool settle_oldest(lane l, instant now);
   bool keep_postponed(instant now);
   bool move_postponed_to_next();
   void respond_to(lane l, bundle& r, raft_errc code);
 
-  duration timeout_;
-  bool repeats_postponed_;
-  observer on_response_;
+  const options options_;
+  reply_queue& replies_;
+  wave_pacer& waves_;
+  const size_t group_;
   instant responded_at_;
   retry_queue<bundle> lanes_[2];
-  reply_queue replies_;
   bundle_pacer pacer_;
-  std::optional<shared_rounds> rounds_;
   absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
   size_t bytes_ = 0;
 };

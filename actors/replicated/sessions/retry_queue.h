@@ -16,6 +16,7 @@
 #include "actors/replicated/sessions/bundle.h"
 #include "actors/replicated/sessions/retry_rules.h"
 #include "actors/replicated/sessions/session_table.h"
+#include "proto/check.h"
 
 namespace troupe {
 
@@ -103,6 +104,8 @@ class retry_queue {
   // The oldest request, a bundle that was applied, is sent as a new one, with what the
   // client has left in it. Precondition: all requests are bundles, and no later one was sent.
   void renew_oldest() {
+    TROUPE_CHECK(oldest().is_finished() && !has_in_flight(),
+                 "a bundle that may be in the log keeps its number");
     for (auto& r : all_) ++r.number_in_session;
     ++bundles_;
     oldest().phase = retry_phase::waiting;

@@ -223,7 +223,9 @@ TEST(retry_queue_test, no_refusal_is_reported_for_a_write_that_may_have_been_app
 TEST(retry_queue_test, a_bundle_that_replaces_one_that_was_given_up_closes_a_new_session_to_it) {
   session_table sessions;
   sessions.set_evicted_up_to(10);
-  request_queue queue(5s, 7);
+  reply_queue replies;
+  wave_pacer waves(1);
+  request_queue queue({5s, 7}, replies, waves, 0);
   auto& writes = queue.bundles(request_queue::writes);
   const auto header = [&](request_queue::bundle& r) {
     return header_in(writes.header_for(r, 0)).value_or(bundle_header());

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "proto/check.h"
+
 namespace troupe {
 namespace {
 
@@ -70,6 +72,7 @@ session_table::decision session_table::decide(session& s, const bundle_header& h
 std::optional<uint64_t> session_table::evict() {
   if (sessions_.size() <= max_sessions) return std::nullopt;
   const auto oldest = by_use_.extract(by_use_.begin());
+  TROUPE_CHECK(oldest, "each session has its last use");
   evicted_up_to_ = oldest.key();
   keep_newest(sessions_.extract(oldest.mapped()).mapped(), 0);
   return oldest.mapped();

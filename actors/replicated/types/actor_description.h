@@ -20,8 +20,9 @@ namespace troupe {
 class agenda;
 class erased_state;
 namespace entity_detail {
+class shard_program;
 struct feed_type;
-}
+}  // namespace entity_detail
 
 // Makes the message for the receiver of outputs, which is empty if the entry cannot be read.
 using output_decoder = caf::message (*)(const std::string& group, uint64_t life, uint64_t id,
@@ -32,8 +33,8 @@ struct actor_description {
   // Log names. `messages` has those that clients send; `all_names` also those of timers, outputs
   // etc.
   std::vector<std::string> messages, all_names;
-  output_decoder decode_output = nullptr;  // null if the struct has no outputs
-  std::unique_ptr<erased_state> (*make_state)() = nullptr;
+  output_decoder decode_output = nullptr;                   // null if the struct has no outputs
+  std::unique_ptr<erased_state> (*make_state)() = nullptr;  // null for a shard
 
   program_types types = {};
   // For each message that has a handler: whether this program can decode a given body.
@@ -77,7 +78,8 @@ struct actor_description {
   };
   std::vector<public_message> public_messages = {};
   std::chrono::milliseconds idempotency_window = {};
-  const entity_detail::feed_type* feed = nullptr;  // of a handle whose entities have one
+  const entity_detail::shard_program* shard = nullptr;  // null for a handle
+  const entity_detail::feed_type* feed = nullptr;       // of a handle whose entities have one
 };
 
 // What a handler's `effects` are made of.

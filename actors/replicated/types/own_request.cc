@@ -9,25 +9,35 @@
 namespace troupe {
 namespace {
 
-// A request is stored as two numbers: its position in own_request::any, and its only field.
+// A request is stored as its number and its only field.
+using stored_request = std::pair<uint64_t, uint64_t>;
+
 template <size_t Position = 0>
-own_request::any request_at(uint64_t position, uint64_t field) {
+own_request::any request_of(uint64_t number, uint64_t field) {
   using request = std::variant_alternative_t<Position, own_request::any>;
-  if constexpr (!std::is_same_v<request, own_request::unknown>)
-    if (position != Position) return request_at<Position + 1>(position, field);
-  if constexpr (std::is_empty_v<request>)
-    return request{};
-  else
-    return request{field};
+  if constexpr (std::is_same_v<request, own_request::other>) {
+    return request{number, field};
+  } else {
+    if (number != own_request::numbers[Position]) return request_of<Position + 1>(number, field);
+    if constexpr (std::is_empty_v<request>)
+      return request{};
+    else
+      return request{field};
+  }
 }
 
 template <class Request>
-uint64_t stored_field(const Request& request) {
-  if constexpr (std::is_empty_v<Request>) {
-    return released::unused_field(request);
+stored_request to_stored(const Request& request) {
+  if constexpr (std::is_same_v<Request, own_request::other>) {
+    return {request.number, request.field};
   } else {
-    const auto [field] = request;
-    return field;
+    const auto number = own_request::numbers[own_request::any(request).index()];
+    if constexpr (std::is_empty_v<Request>) {
+      return {number, released::unused_field(request)};
+    } else {
+      const auto [field] = request;
+      return {number, field};
+    }
   }
 }
 
@@ -37,11 +47,7 @@ cluster_version own_entry::needed_version() const {
   if (is<own_request::calls, own_request::responses>()) return cluster_version::envelopes;
   if (is<own_request::name_life, own_request::fail_calls, own_request::pause_calls>())
     return cluster_version::lives;
-  if (is<own_request::outcomes, own_request::retry_failures, own_request::drop_failure,
-         own_request::idempotent, own_request::task_results, own_request::retry_tasks,
-         own_request::fail_task, own_request::import_lines, own_request::freeze>())
-    return cluster_version::outcomes;
-  return cluster_version::none;
+  return is<own_request::idempotent>() ? cluster_version::outcomes : cluster_version::none;
 }
 
 // Versions above 4 are stored with the hash of version 4, so that approval counts for them too.
@@ -52,16 +58,19 @@ bool own_entry::has_needed_approval() const {
 std::optional<own_entry> own_entry_in(const message_entry& entry) {
   if (!is_own(entry.id)) return std::nullopt;
   auto rest = entry.body;
-  const auto position = codec::take_number(rest), field = codec::take_number(rest);
-  return own_entry{position && field ? request_at(*position, *field) : own_request::unknown{}, rest,
+  const auto number = codec::take_number(rest), field = codec::take_number(rest);
+  return own_entry{number && field ? request_of(*number, *field) : own_request::other{}, rest,
                    released::version_of_hash(entry.id)};
 }
 
+std::optional<own_entry> own_entry_in(std::string_view command) {
+  const auto entry = parse_entry(command);
+  return entry ? own_entry_in(*entry) : std::nullopt;
+}
+
 std::string bytes_of(const own_entry& entry) {
-  const auto field = std::visit([](const auto& r) { return stored_field(r); }, entry.request);
-  return entry_of(std::pair<uint64_t, uint64_t>(entry.request.index(), field),
-                  released::hash_of_version(entry.approved_for))
-      .append(entry.payload);
+  const auto stored = std::visit([](const auto& r) { return to_stored(r); }, entry.request);
+  return entry_of(stored, released::hash_of_version(entry.approved_for)).append(entry.payload);
 }
 
 frames only(const own_entry& entry) {

@@ -2,6 +2,7 @@
 // Each is a request and a payload; own_entries.h has the types of payloads and answers.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,9 +24,10 @@ struct requirements {};    // for program_requirements
 struct outputs {           // for an output_batch
   uint64_t after_id = 0;
 };
-struct pending_calls {};  // with a call_poll, for call_batches
+struct pending_calls {};  // with a wanted_calls, for call_batches
 struct waiting_calls {};  // for the call_backlog of each target
 struct news {};           // with a client_report, for client_news
+struct failures {};       // for entity_failures, which only a shard has
 
 // -- commands with a types_envelope --
 
@@ -55,54 +57,26 @@ struct pause_calls {   // returns as agenda::pause_calls
   uint64_t ms = 0;
 };
 
-// -- of a shard that logs outcomes (entities/README.md) --
-
-struct members {};   // the first command of command_format::opening_for, with its `readers`
-struct due_work {};  // the second one
-struct outcomes {};  // of the leader itself, with an outcome_entry
-// Queries for entity_failures.
-struct failures {};
-struct set_aside_calls {};
-// These two return how many timers, responses and calls they have found.
-struct retry_failures {};
-struct drop_failure {
-  uint64_t id = 0;
-};
-
-// A query with the name of a type and a key, for the entity as JSON.
-struct entity {};
-// entities/shard_requests.h has the payloads and answers of the following ones.
-struct due_tasks {};     // a query with a task_poll, for a task_batch
-struct task_results {};  // with task_reports; returns a task_receipt
-struct tasks {};         // a query for a task_list
-struct retry_tasks {};   // returns how many it has made due
-struct fail_task {};     // with a task's id; returns how many it has found
-struct changes {};       // a query with a change_query, for a change_page
-struct summary {};       // a query for a shard_summary
-struct export_page {};   // a query with an export_query, for an exported_page
-struct check_import {};  // a query with lines of JSON, for an import_result
-struct import_lines {};  // the same as a command
-struct freeze {
-  uint64_t is_on = 0;
-};
-
 // -- in place of a write --
 
 struct idempotent {        // with an idempotent_request
   uint64_t window_ms = 0;  // for how long its key is remembered; the leader sets it
 };
 
-// Malformed, or of a later release. As a command it is skipped.
-struct unknown {};
+// A request that only a shard knows, one of a later release, or a malformed one. As a command it is
+// skipped.
+struct other {
+  uint64_t number = UINT64_MAX, field = 0;
+};
 
-// The log stores the position in this list, so a new request goes just before `unknown`.
 using any =
     std::variant<known_messages, outputs, acknowledge, description, types, refused, pending_calls,
                  calls, responses, news, report, decision, last_decision, requirements, name_life,
-                 waiting_calls, fail_calls, pause_calls, members, due_work, outcomes, failures,
-                 retry_failures, drop_failure, entity, idempotent, due_tasks, task_results, tasks,
-                 retry_tasks, fail_task, changes, summary, export_page, check_import, import_lines,
-                 freeze, set_aside_calls, unknown>;
+                 waiting_calls, fail_calls, pause_calls, failures, idempotent, other>;
+// What the log stores for each of these but the last. The gaps, and the numbers up to 37, are those
+// of entities/program/shard_requests.h.
+inline constexpr std::array<uint8_t, std::variant_size_v<any> - 1> numbers{
+    0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 21, 25};
 
 }  // namespace own_request
 
@@ -136,6 +110,7 @@ struct own_entry {
 
 // Returns nullopt if the entry is a message of the program.
 std::optional<own_entry> own_entry_in(const message_entry& entry);
+std::optional<own_entry> own_entry_in(std::string_view command);
 std::string bytes_of(const own_entry& entry);
 // Encodes the entry as the only command or query of a request.
 frames only(const own_entry& entry);

@@ -33,6 +33,9 @@ TEST(own_request_test, each_request_has_the_bytes_that_the_releases_wrote) {
       {{r::waiting_calls{}}, "e7000000000f00"},
       {{r::fail_calls{}, "", cluster_version::lives}, "e7030000001000"},
       {{r::pause_calls{7}, "", cluster_version::lives}, "e7030000001107"},
+      {{r::failures{}}, "e7000000001500"},
+      {{r::idempotent{7}, "", cluster_version::outcomes}, "e7030000001907"},
+      {{r::other{36, 1}}, "e7000000002401"},
   };
   for (const auto& [entry, hex] : released) {
     const auto bytes = bytes_of(entry);
@@ -44,8 +47,8 @@ TEST(own_request_test, each_request_has_the_bytes_that_the_releases_wrote) {
 
 TEST(own_request_test, a_request_that_is_cut_off_or_of_a_later_release_is_unknown) {
   const auto later = entry_of(std::pair(200U, 0U), own_message), cut = entry_of(2U, own_message);
-  EXPECT_TRUE(decoded_own_entry(later).is<own_request::unknown>());
-  EXPECT_TRUE(decoded_own_entry(cut).is<own_request::unknown>());
+  EXPECT_TRUE(decoded_own_entry(later).is<own_request::other>());
+  EXPECT_TRUE(decoded_own_entry(cut).is<own_request::other>());
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "actors/entities/program/shard_requests.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/replicated/types/program_types.h"
 #include "tools/ctl/common/admin.h"
@@ -104,7 +105,8 @@ struct failure_list {
 // A leader before 0.7.0 does not know the second query, and sets no call aside.
 absl::StatusOr<failure_list> read_failures(session& s) {
   TROUPE_TRY_LET(const auto events, read_from_actor<entity_failures>(s, {own_request::failures{}}));
-  auto calls = read_from_actor<entity_failures>(s, {own_request::set_aside_calls{}});
+  auto calls = read_from_actor<entity_failures>(
+      s, {entity_detail::for_shard(entity_detail::shard_request::set_aside_calls)});
   if (absl::IsFailedPrecondition(calls.status())) calls = entity_failures();
   TROUPE_TRY(calls.status());
   failure_list all{events.count + calls->count};
@@ -142,16 +144,16 @@ command_result end_failures(session& s, const own_entry& request, const char* fi
 }
 
 command_result retry_failures(session& s) {
-  return end_failures(s, {own_request::retry_failures{}}, "retried",
-                      " due again; `failures` shows those that still fail\n");
+  return end_failures(s, {entity_detail::for_shard(entity_detail::shard_request::retry_failures)},
+                      "retried", " due again; `failures` shows those that still fail\n");
 }
 
 command_result drop_failure(session& s, uint64_t id) {
   TROUPE_TRY_LET(const auto all, read_failures(s));
   const auto found = std::ranges::find(all.oldest, id, &entity_failures::failure::id);
   if (found == all.oldest.end()) return say(refused, absl::StrCat("no failure has the id ", id));
-  return end_failures(s, {own_request::drop_failure{id}}, "dropped",
-                      " dropped: " + line_of_failure(*found));
+  return end_failures(s, {entity_detail::for_shard(entity_detail::shard_request::drop_failure, id)},
+                      "dropped", " dropped: " + line_of_failure(*found));
 }
 
 absl::StatusOr<action> parse_drop_failure(words args) {

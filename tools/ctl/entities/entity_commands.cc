@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/program/shard_requests.h"
 #include "actors/runtime/compat/errors.h"
 #include "tools/ctl/entities/entity_files.h"
 
@@ -25,9 +26,11 @@ absl::StatusOr<action> just_at_shards(words /*args*/) {
 
 command_result show_entity(const std::string& type, const std::string& key, shard_set& shards,
                            const choices& chosen) {
-  TROUPE_TRY_LET(const auto text, shards.ask<std::string>(shards.shard_of(key),
-                                                          {own_request::entity{},
-                                                           codec::encode(std::pair(type, key))}));
+  TROUPE_TRY_LET(
+      const auto text,
+      shards.ask<std::string>(shards.shard_of(key),
+                              {entity_detail::for_shard(entity_detail::shard_request::entity),
+                               codec::encode(std::pair(type, key))}));
   const auto report = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
   if (report.is_discarded()) return say(refused, "the shard has answered with no valid JSON");
   return print_result(chosen, report.dump(chosen.json ? -1 : 2) + "\n");
@@ -99,7 +102,8 @@ exit_code note_left_out(const shard_set& shards, size_t answered, const absl::St
 }
 
 command_result list_tasks(shard_set& shards, const choices& chosen) {
-  const auto [all, error] = shards.ask_all<entity_detail::task_list>({own_request::tasks{}});
+  const auto [all, error] = shards.ask_all<entity_detail::task_list>(
+      {entity_detail::for_shard(entity_detail::shard_request::tasks)});
   auto listed = nlohmann::json::array();
   uint64_t count = 0;
   std::string text;
@@ -127,7 +131,8 @@ command_result list_tasks(shard_set& shards, const choices& chosen) {
 }
 
 command_result retry_tasks(shard_set& shards, const choices& chosen) {
-  const auto [all, error] = shards.ask_all<uint64_t>({own_request::retry_tasks{}});
+  const auto [all, error] = shards.ask_all<uint64_t>(
+      {entity_detail::for_shard(entity_detail::shard_request::retry_tasks)});
   const auto count = std::reduce(all.begin(), all.end());
   if (all.empty()) TROUPE_TRY(error);
   print_result(chosen, {{"retried", count}},
@@ -138,7 +143,8 @@ command_result retry_tasks(shard_set& shards, const choices& chosen) {
 command_result fail_task(const std::string& id, shard_set& shards, const choices& chosen) {
   absl::Status unasked;
   for (size_t shard = 0; shard < shards.size(); ++shard) {
-    const auto found = shards.ask<uint64_t>(shard, {own_request::fail_task{}, id});
+    const auto found = shards.ask<uint64_t>(
+        shard, {entity_detail::for_shard(entity_detail::shard_request::fail_task), id});
     if (found.value_or(0) != 0)
       return print_result(chosen, {{"failed", 1}}, "the task has got an error as its response\n");
     if (found.ok()) discount_last_step();

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/program/shard_requests.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/common/progress.h"
 #include "tools/ctl/entities/entity_files.h"
@@ -14,8 +15,10 @@ using line_sink = std::function<absl::Status(const std::string& lines)>;
 absl::Status read_pages(shard_set& shards, size_t shard, entity_detail::export_query query,
                         const line_sink& sink) {
   for (;;) {
-    TROUPE_TRY_LET(auto page, shards.ask<entity_detail::exported_page>(
-                                  shard, {own_request::export_page{}, codec::encode(query)}));
+    TROUPE_TRY_LET(auto page,
+                   shards.ask<entity_detail::exported_page>(
+                       shard, {entity_detail::for_shard(entity_detail::shard_request::export_page),
+                               codec::encode(query)}));
     if (page.lines.empty()) return absl::OkStatus();
     TROUPE_TRY(sink(page.lines));
     query.after = std::move(page.last_key);

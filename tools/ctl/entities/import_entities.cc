@@ -6,6 +6,7 @@
 #include "absl/container/flat_hash_set.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "actors/entities/program/shard_requests.h"
 #include "actors/replicated/json/json_parser.h"
 #include "storage/env/text_file.h"
 #include "tools/ctl/common/progress.h"
@@ -135,8 +136,8 @@ class import_pass {
 // A timer or task could create an entity that is still to come, so those wait for the end.
 command_result import_entities(const std::string& file, shard_set& shards, const choices& chosen) {
   TROUPE_TRY_LET(const auto before, shards.summaries());
-  import_pass check(shards, own_request::check_import{}),
-      write(shards, own_request::import_lines{});
+  import_pass check(shards, entity_detail::for_shard(entity_detail::shard_request::check_import)),
+      write(shards, entity_detail::for_shard(entity_detail::shard_request::import_lines));
   if (const auto checked = check.run(file, "checks"); !checked.ok())
     return say(refused, absl::StrCat(file, ": ", checked.message(), "; nothing was written"));
   const bool was_frozen = std::ranges::any_of(before, &entity_detail::shard_summary::is_frozen);

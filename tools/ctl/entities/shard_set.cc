@@ -10,10 +10,7 @@
 namespace troupe::tools {
 namespace {
 
-// Of the requests for shards, only the commands need a leader's approval.
-bool is_shard_command(const own_entry& request) {
-  return request.needed_version() != cluster_version::none;
-}
+using entity_detail::is_shard_command;
 
 }  // namespace
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/replicated/entities/keys.h"
-#include "actors/replicated/entities/shard_requests.h"
+#include "actors/entities/program/keys.h"
+#include "actors/entities/program/shard_requests.h"
 #include "actors/replicated/types/own_request.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/groups/host_commands.h"
@@ -48,12 +48,15 @@ class shard_set {
   }
 
   absl::StatusOr<std::vector<entity_detail::shard_summary>> summaries() {
-    auto [all, error] = ask_all<entity_detail::shard_summary>({own_request::summary{}});
+    auto [all, error] = ask_all<entity_detail::shard_summary>(
+        {entity_detail::for_shard(entity_detail::shard_request::summary)});
     TROUPE_TRY(error);
     return std::move(all);
   }
   absl::Status set_frozen(bool is_on) {
-    return ask_all<uint64_t>({own_request::freeze{is_on ? 1U : 0U}}).second;
+    return ask_all<uint64_t>(
+               {entity_detail::for_shard(entity_detail::shard_request::freeze, is_on ? 1U : 0U)})
+        .second;
   }
 
  private:

@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/program/keys.h"
 #include "actors/hosts/host_survey.h"
 #include "actors/hosts/known_hosts.h"
 #include "actors/hosts/last_announcement.h"
-#include "actors/replicated/entities/keys.h"
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/groups/host_directory.h"

@@ -4,9 +4,9 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "actors/entities/program/keys.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/join/new_cluster.h"
-#include "actors/replicated/entities/keys.h"
 #include "storage/groups/host_directory.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"

@@ -1,0 +1,176 @@
+#include "actors/entities.h"
+
+#include <algorithm>
+#include <atomic>
+
+#include "absl/strings/str_cat.h"
+#include "actors/entities/handle/key_router.h"
+#include "actors/entities/hosted_shard.h"
+#include "actors/entities/outside/task_courier.h"
+#include "actors/hosts/host_vitals.h"
+#include "actors/hosts/kind_monitor.h"
+#include "actors/replicated/api/public_messages.h"
+#include "actors/replicated/connect.h"
+#include "actors/runtime/compat/errors.h"
+#include "actors/tasks.h"
+#include "storage/try.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+using untyped::connect_mode;
+
+// What the shards of one host share.
+struct hosted_entities final : kind_monitor, shard_accounting {
+  explicit hosted_entities(const shard_program& of) : shard_accounting(of), program(of) {}
+
+  void count_request(uint32_t type, duration latency, bool is_error) override {
+    metrics.count_request(type, latency, is_error);
+  }
+  void add_metrics(exposition& to) const override { metrics.add_to(to); }
+  std::string json() const override { return metrics.json(); }
+
+  const shard_program& program;
+  const std::shared_ptr<task_workers> workers = std::make_shared<task_workers>();
+};
+
+absl::Status check_options(const task_options& o) {
+  constexpr size_t max_running = 4096;
+  if (o.timeout <= duration() || o.timeout > std::chrono::hours(24))
+    return absl::InvalidArgumentError("timeout: must be above 0, and at most 24 hours");
+  if (o.first_backoff <= duration() || o.first_backoff > o.longest_backoff)
+    return absl::InvalidArgumentError(
+        "first_backoff: must be above 0, and at most longest_backoff");
+  if (o.max_running == 0 || o.max_running > max_running)
+    return absl::InvalidArgumentError(absl::StrCat("max_running: must be from 1 to ", max_running));
+  return absl::OkStatus();
+}
+
+// The shards differ only in their servers.
+template <class OptionsOf>
+absl::StatusOr<front::options> options_for_all(size_t shards, OptionsOf options_of_group) {
+  std::vector<server_rotation> groups;
+  front::options last;
+  while (groups.size() < shards) {
+    TROUPE_TRY_LET(last, options_of_group(group_of_shard(groups.size())));
+    groups.emplace_back(std::move(last.servers), std::move(last.find_servers));
+  }
+  last.groups = std::move(groups);
+  return last;
+}
+
+absl::Status add_entities_to_api(const actor_description& shard, const group_host& host,
+                                 const std::string& /*kind*/, api_port& to) {
+  const auto shards = shard.shard->shard_count();
+  const auto options_of = [&](const std::string& group) -> absl::StatusOr<front::options> {
+    return front_options_for(host, group, host.request_timeout());
+  };
+  TROUPE_TRY_LET(auto o, options_for_all(shards, options_of));
+  const auto find = [front = encoded_front(shard, std::move(o)),
+                     shards](const std::string& key) -> absl::StatusOr<api_target> {
+    if (const auto why = check_key(key))
+      return absl::InvalidArgumentError(compat::to_plain(why).text);
+    return api_target{front, shard_of(key, shards), prefix_of_request(key)};
+  };
+  return add_public_messages(shard, {.key_name = "key", .find = find}, to);
+}
+
+}  // namespace
+
+group_kind kind_of(const actor_description& shard) {
+  auto kind = untyped::kind_of(shard.types.state_name, shard, nullptr);
+  kind.replicas = 3;
+  kind.is_permanent = true;
+  const auto shared = std::make_shared<hosted_entities>(*shard.shard);
+  kind.monitor = shared;
+  kind.make_machine = [&shard, shared](const std::string& group) {
+    return exactly_once(machine_of_shard(shard, group, shared));
+  };
+  kind.on_start = [start_couriers = kind.on_start, shared](const std::string& group,
+                                                           const raft& node) {
+    shared->memory.watch(group, node);
+    start_couriers(group, node);
+    attach_task_courier(node, shared->program, shared->workers, {shared, &shared->metrics});
+  };
+  kind.add_to_api = std::bind_front(add_entities_to_api, std::cref(shard));
+  return kind;
+}
+
+absl::Status add_worker(const group_host& host, task_worker worker) {
+  TROUPE_TRY(check_options(worker.options));
+  if (!worker.actor) return absl::InvalidArgumentError("the worker is no actor");
+  const auto shared = std::dynamic_pointer_cast<hosted_entities>(host_vitals::entities_of(host));
+  const auto is_task = [&](const auto& m) { return m.second.task == worker.type; };
+  if (!shared || std::ranges::none_of(shared->program.messages(), is_task))
+    return absl::InvalidArgumentError("no entity of this host lists the type in `tasks`");
+  if (!shared->workers->add(std::move(worker))) return absl::OkStatus();
+  // Otherwise the actor system would wait for the worker for ever.
+  caf::actor_cast<caf::actor>(host.server())->attach_functor([workers = shared->workers] {
+    workers->clear();
+  });
+  return absl::OkStatus();
+}
+
+// Each number of shards has the first one, and its kind names the number. So a host with another
+// number is refused before it creates any.
+absl::Status create_shards(const group_host& host, const actor_description& what, size_t shards) {
+  TROUPE_TRY(untyped::check_names(what));
+  const auto& kind = what.types.state_name;
+  if (const auto stored = host.kind_of(group_of_shard(0)); stored && *stored != kind)
+    return absl::AlreadyExistsError(absl::StrCat(group_of_shard(0), " is of the kind '", *stored,
+                                                 "', and shard_count cannot change to ", shards));
+  const auto timeout = std::max(host.request_timeout(), default_request_timeout);
+  for (size_t i = 0; i < shards; ++i) {
+    const auto made = host.create(group_of_shard(i), kind, {}, timeout);
+    // The other shards serve without a lost one.
+    if (!absl::IsDataLoss(made)) TROUPE_TRY(made);
+    if (!made.ok()) TROUPE_EVENT(error) << made.message();
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_options* options,
+                                      const actor_description& what, size_t shards) {
+  TROUPE_TRY_LET(auto managed, options != nullptr ? *options : options_of(system.config()));
+  managed.management.is_on = true;
+  const auto has_shards = std::make_shared<std::atomic<bool>>(false);
+  managed.pages.why_unready = [has_shards,
+                               of_program = managed.pages.why_unready]() -> std::string {
+    if (!*has_shards) return "the shards are being created";
+    return of_program ? of_program() : "";
+  };
+  TROUPE_TRY_LET(auto host, start_group_host(system, managed, {kind_of(what)}));
+  absl::Status made;
+  while (absl::IsUnavailable(made = create_shards(host, what, shards)))
+    TROUPE_EVENT(warn) << "the shards wait for the other hosts: " << made.message();
+  TROUPE_TRY(made);
+  *has_shards = true;
+  return host;
+}
+
+absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
+                                          const group_host& host) {
+  const auto options_of = [&](const std::string& group) {
+    return untyped::front_options_at_host(host, what, group, host.request_timeout(),
+                                          connect_mode::at_once);
+  };
+  TROUPE_TRY_LET(auto o, options_for_all(shards, options_of));
+  return route_by_key(host.system(), std::move(o), std::make_shared<group_host>(host), what.feed);
+}
+
+absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
+                                          caf::actor_system& system,
+                                          const std::vector<std::string>& addresses,
+                                          client_options options) {
+  if (!options.group.empty())
+    return absl::InvalidArgumentError("group: must be empty, since each key has its own shard");
+  const auto options_of = [&](std::string group) {
+    options.group = std::move(group);
+    return untyped::front_options_of_client(system, what, addresses, options,
+                                            connect_mode::at_once);
+  };
+  TROUPE_TRY_LET(auto o, options_for_all(shards, options_of));
+  return route_by_key(system, std::move(o), nullptr, what.feed);
+}
+
+}  // namespace troupe::entity_detail

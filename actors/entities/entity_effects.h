@@ -1,0 +1,136 @@
+// What a handler of an entity may ask for besides its result. None of it happens if the handler
+// throws or returns an error.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "../replicated/handler.h"
+#include "replica/entity_write.h"
+
+namespace troupe {
+
+template <class E>
+class entity_effects;
+
+// A `const` handler may take this as its second parameter.
+class entity_context {
+ public:
+  explicit entity_context(const entity_detail::entity_write& of) : write_(of) {}
+
+  const std::string& key() const { return write_.self().key; }
+  // Cluster time, as the replica that answers estimates it.
+  log_time now() const { return write_.now(); }
+  uint64_t version() const { return write_.version(); }
+
+ private:
+  const entity_detail::entity_write& write_;
+};
+
+namespace entity_detail {
+
+// The braces rule out a handler that takes its effects as `auto&`.
+template <class E, class M>
+concept reads_with_context = !overloads::own<E, M, entity_effects<E>> &&
+                             requires(const E& state, const M& m, const entity_context& context) {
+  state.on(m, {context});
+};
+
+// Makes such a handler look like any other that reads.
+template <class E, class M>
+struct with_context {
+  using messages = types<M>;
+  const E& state;
+  entity_context context;
+
+  auto on(const M& m) const { return state.on(m, context); }
+};
+
+template <class E, class M, bool IsEvent = false>
+using handler_of =
+    overloads::chosen<std::conditional_t<reads_with_context<E, M>, with_context<E, M>, E>, M,
+                      entity_effects<E>, IsEvent>;
+
+}  // namespace entity_detail
+
+// `E` is the entity's struct. A timer or call that is past a limit fails the whole write.
+template <class E>
+class entity_effects {
+ public:
+  explicit entity_effects(entity_detail::entity_write& of) : write_(of) {}
+
+  const std::string& key() const { return write_.self().key; }
+  // The key of the entity that has sent this call or response; empty for a client and a timer.
+  // In the response to a task, it is the id that the worker has got.
+  const std::string& sender() const { return write_.sender(); }
+  // The version of this type of entity, which rises when all members support the next one.
+  uint64_t version() const { return write_.version(); }
+  // As in effects<T>.
+  log_time now() const { return write_.now(); }
+
+  // This entity handles `message` when `delay` has passed in log time. Returns the timer's id.
+  template <class M>
+  uint64_t after(duration delay, M message) {
+    return after<M, duration::rep, duration::period>(delay, std::move(message));
+  }
+  // The same at a date. One in the past fires at once.
+  template <class M, class Duration>
+  uint64_t at(std::chrono::time_point<std::chrono::system_clock, Duration> when, M message) {
+    return after(timer_delay::exact_ms(when.time_since_epoch()) - write_.calendar_time(),
+                 std::move(message));
+  }
+  // A delay may have any unit and size.
+  template <class M, class Rep, class Period>
+  uint64_t after(std::chrono::duration<Rep, Period> delay, M message) {
+    static_assert(decltype(timers_of<E>())::template has<M>, "list this type in `timers`");
+    using timer = entity_detail::timer_of<E, M>;
+    auto entry = entry_of(timer{key(), write_.next_id(), std::move(message)});
+    const bool is_valid = is_readable<timer>(entry);
+    return write_.add_timer(timer_delay::of(delay), std::move(entry), is_valid);
+  }
+  // Returns false unless this entity has such a timer.
+  bool cancel(uint64_t timer) { return write_.cancel_timer(timer); }
+
+  // The entity `to` of the type `Target` handles the request exactly once, after the earlier ones
+  // from this entity. If this entity has a handler for `response<M, Result>`, it then gets that,
+  // with the id that is returned here.
+  template <class Target = E, class M>
+  uint64_t call(const std::string& to, M request) {
+    static_assert(Target::messages::template has<M>, "list this type in the target's `messages`");
+    check_response<Target, M>(responses_of<E>());
+    using call = entity_detail::request_to<Target, M>;
+    auto entry = entry_of(call{to, write_.self(), std::move(request)});
+    const bool is_valid = is_readable<call>(entry);
+    return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid);
+  }
+
+  // After the commit, the worker of this type (tasks.h) gets the task, at least once. If this
+  // entity has a handler for `response<T, T::result>`, it then gets exactly one, with the id that
+  // is returned here.
+  template <class T>
+  uint64_t run(T task) {
+    static_assert(decltype(tasks_of<E>())::template has<T>, "list this type in `tasks`");
+    using wrapper = entity_detail::task_of<E, T>;
+    auto entry = entry_of(wrapper{write_.next_task_id(), write_.self(), std::move(task)});
+    const bool is_valid = is_readable<wrapper>(entry);
+    return write_.add_task(std::move(entry), is_valid);
+  }
+
+  // When the handler returns, the entity's state and all its timers are gone. Its calls and tasks
+  // go on.
+  void erase() { write_.erase(); }
+
+ private:
+  template <class Target, class M, class... Responses>
+  static constexpr void check_response(types<Responses...> /*all*/) {
+    if constexpr ((std::same_as<M, typename Responses::response_to> || ...)) {
+      using result = typename entity_detail::handler_of<Target, M>::stored_value;
+      static_assert(types<Responses...>::template has<response<M, result>>,
+                    "the response must have the result of the target's handler");
+    }
+  }
+
+  entity_detail::entity_write& write_;
+};
+
+}  // namespace troupe

@@ -1,0 +1,133 @@
+#include "actors/entities/handle/key_router.h"
+
+#include <algorithm>
+#include <iterator>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/entities/handle/change_reader.h"
+#include "actors/entities/program/keys.h"
+#include "actors/replicated/sessions/idempotent_message.h"
+#include "actors/runtime/compat/proxy.h"
+#include "caf/actor_cast.hpp"
+#include "caf/actor_config.hpp"
+#include "caf/actor_system.hpp"
+#include "caf/event_based_actor.hpp"
+
+namespace troupe::entity_detail {
+namespace {
+
+// Merges the pages of all shards into one. One page from each shard is enough, since a key that is
+// among the first `limit` of all keys is also among the first `limit` of its shard.
+struct page_merger {
+  void add(entity_keys page) {
+    auto& keys = merged.keys;
+    std::ranges::move(page.keys, std::back_inserter(keys));
+    std::ranges::sort(keys);
+    merged.has_more |= page.has_more || keys.size() > limit;
+    keys.resize(std::min(keys.size(), limit));
+    if (--awaited_pages == 0 && promise.pending()) promise.deliver(std::move(merged));
+  }
+  void fail(const caf::error& why) {
+    if (promise.pending()) promise.deliver(why);
+  }
+
+  caf::response_promise promise;
+  size_t limit = 0, awaited_pages = 0;
+  entity_keys merged = {};
+};
+
+// An actor that answers one listing. Its requests need no timeout, since a front answers each
+// request within its own timeout.
+caf::behavior lister(caf::event_based_actor* self, const caf::actor& front, size_t shards) {
+  return {[self, front, shards](const list_entities& m) {
+    const auto merger =
+        std::make_shared<page_merger>(page_merger{self->make_response_promise(), m.limit, shards});
+    for (uint64_t shard = 0; shard < shards; ++shard)
+      self->request(front, caf::infinite, shard, m)
+          .then([merger](entity_keys& page) { merger->add(std::move(page)); },
+                [merger](const caf::error& why) { merger->fail(why); });
+    return caf::delegated<entity_keys>();
+  }};
+}
+
+bool is_for_entity(const auto& m) {
+  return m.size() == 2 && m.template match_element<std::string>(0);
+}
+
+// A front takes `(key, message)`, and from a lister or change_reader `(shard, query)`.
+size_t shard_of_request(const compat::content& m, size_t shards) {
+  return is_for_entity(m) ? shard_of(m.get_as<std::string>(0), shards)
+                          : m.get_as<uint64_t>(0) % shards;
+}
+
+class key_router final : public compat::proxy, public front_proxy {
+ public:
+  struct parts {
+    caf::actor front;
+    size_t shards = 0;
+    std::shared_ptr<void> kept;
+    const feed_type* feed = nullptr;  // may be null
+  };
+
+  static caf::actor start(const parts& p) {
+    auto router =
+        caf::actor_cast<caf::actor>(compat::make_proxy<key_router>(p.front.home_system(), p));
+    p.front->attach_functor([address = router.address()](const caf::error& reason) {
+      if (const auto running = caf::actor_cast<caf::actor>(address))
+        static_cast<key_router*>(caf::actor_cast<caf::abstract_actor*>(running))
+            ->kill_proxy(nullptr, reason);
+    });
+    return router;
+  }
+
+  key_router(caf::actor_config& config, parts p) : proxy(config), parts_(std::move(p)) {}
+
+  const caf::actor& own_front() const override { return parts_.front; }
+  caf::actor with_front(caf::actor other) const override {
+    return start({std::move(other), parts_.shards, parts_.kept, parts_.feed});
+  }
+
+ private:
+  void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
+               compat::context* where) override {
+    // Only a request for an entity has a use for an idempotency key.
+    if (const auto* inner = request_in(m); inner != nullptr && !is_for_entity(*inner))
+      m = caf::message(*inner);
+    const auto* inner = request_in(m);
+    const auto& request = inner != nullptr ? *inner : m;
+    if (auto why = check(request)) {
+      if (sender) compat::enqueue(sender, nullptr, id.response_id(), std::move(why), where);
+    } else {
+      const auto to = caf::actor_cast<caf::strong_actor_ptr>(receiver_of(request));
+      compat::enqueue(to, std::move(sender), id, std::move(m), where);
+    }
+  }
+
+  static caf::error check(const caf::message& m) {
+    if (is_for_entity(m)) return check_key(m.get_as<std::string>(0));
+    if (m.match_elements<list_entities>()) return check_listing(m.get_as<list_entities>(0));
+    return {};
+  }
+  caf::actor receiver_of(const caf::message& m) {
+    if (m.match_elements<list_entities>())
+      return home_system().spawn(lister, parts_.front, parts_.shards);
+    if (parts_.feed != nullptr && m.match_elements<read_changes>())
+      return spawn_change_reader(parts_.front, parts_.shards, *parts_.feed);
+    return parts_.front;
+  }
+
+  const parts parts_;
+};
+
+}  // namespace
+
+caf::actor route_by_key(caf::actor_system& system, front::options o, std::shared_ptr<void> kept,
+                        const feed_type* feed) {
+  o.group_of = shard_of_request;
+  const auto shards = o.groups.size();
+  return key_router::start({front::start(system, std::move(o)), shards, std::move(kept), feed});
+}
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,260 @@
+#include "actors/entities/leader/outcome_maker.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/entities/replica/state_patch.h"
+#include "actors/protocol/recorder/machine_activity.h"
+#include "actors/replicated/handler.h"
+#include "proto/check.h"
+#include "storage/try.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+// About how many bytes the outcome takes in the log.
+size_t size_of_outcome(const entity_outcome& o) {
+  constexpr size_t of_numbers = 16;
+  size_t size = of_numbers + o.entity.key.size() + o.state.bytes.size() +
+                o.cancelled.size() * sizeof(uint64_t);
+  for (const auto& effect : o.effects)
+    size += of_numbers + effect.entry.size() + effect.schema.size();
+  if (o.event && o.event->retry) size += o.event->retry->entry.size() + o.event->error.size();
+  return size;
+}
+
+handled_message unhandled(const addressed_message& m, handled_message::cause by, caf::error why) {
+  handled_message h{{m.to}};
+  if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id};
+  h.fail(by, std::move(why));
+  return h;
+}
+
+// What the suspect_table knows the work by; empty if that is its message.
+// - A response is known by its id, since the next attempt of a task may have another result.
+// - So is a call, since equal calls are different work. Release 0.6.0 knows it by its message.
+// - The attempt after a doubt is new work, since the earlier kills may be reported again.
+std::string identity_of(const shard_store& store, const addressed_message& m,
+                        const outcome_maker::attempt& a) {
+  std::string identity;
+  if (m.is(entity_message::kind::response))
+    identity = codec::encode(std::tie(m.id, m.to));
+  else if (a.call_id != 0 && store.sets_calls_aside())
+    identity = codec::encode(std::tie(a.call_id, m.from, m.to));
+  if (!is_doubt(a.earlier_error)) return identity;
+  return (identity.empty() ? std::string(m.entry.body) : identity) + "again";
+}
+
+handled_message run_unless_suspect(const shard_draft& shard, const addressed_message& m,
+                                   const outcome_maker::attempt& a) {
+  using why = handled_message::cause;
+  const auto identity = identity_of(shard.store(), m, a);
+  const machine_activity::request running(identity.empty() ? m.entry.body : identity, m.entry.id);
+  // A call that cannot be set aside keeps coming, and would harm a node whenever its report
+  // expires.
+  if (a.call_id != 0) running.prolong_refusal();
+  if (running.must_wait())
+    return unhandled(m, why::elsewhere,
+                     make_error(raft_errc::busy, "an earlier leader still handles it"));
+  if (running.is_refused())
+    return unhandled(m, running.is_doubted() ? why::doubted : why::harmful,
+                     make_error(raft_errc::invalid, running.refusal()));
+  for (const auto type : {m.entry.id, m.type->twin})
+    if (auto hold = machine_activity::hold_back(type); !hold.empty())
+      return unhandled(m, why::held, make_error(raft_errc::busy, std::move(hold)));
+  if (auto ran = run_handler(shard, shard, m)) return *std::move(ran);
+  return unhandled(m, why::limit, make_error(raft_errc::invalid, "the message cannot be decoded"));
+}
+
+}  // namespace
+
+handled_message outcome_maker::run(const addressed_message& m, const attempt& a) {
+  auto h = run_unless_suspect(draft_, m, a);
+  has_refused_ |= h.is_suspect();
+  return h;
+}
+
+// The memory limit spares responses, since their senders have acted on the calls already.
+handled_message outcome_maker::run_and_admit(const addressed_message& m, uint64_t fired) {
+  auto h = run(m, {.earlier_error = fired != 0 ? draft_.store().error_of(m) : ""});
+  if (h.outcome.event) h.outcome.event->fired = fired;
+  if (!h.error) admit(h, m.is_from_entity());
+  return h;
+}
+
+// A result that makes its entity too large would do so at each retry. So the entity gets the
+// response without it. An error is never replaced, since it says that the call had no effect.
+handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired) {
+  auto h = run_and_admit(m, fired);
+  const bool is_too_large =
+      h.has_failed_by(handled_message::cause::limit) && h.error == raft_errc::too_large;
+  if (!is_too_large || !m.is(entity_message::kind::response) ||
+      !m.type->error_in(m.entry.body).empty())
+    return h;
+  const auto& program = draft_.program();
+  const auto entry = program.description().lose_result.at(m.entry.id)(m.entry.body).value_or("");
+  const auto lost = program.address(entry);
+  if (!lost) return h;
+  auto without_result = run_and_admit(*lost, fired);
+  if (without_result.error) return h;
+  log_failure(m.to.key, "gets a response without its result", to_text(h.error));
+  return without_result;
+}
+
+caf::error outcome_maker::respond(const addressed_message& m) {
+  auto h = handle(m);
+  return !h.error || add_retry(m, h) ? caf::error() : h.error;
+}
+
+void outcome_maker::admit(handled_message& h, bool ignores_memory) {
+  using why = handled_message::cause;
+  if (const auto encoded = encoder_.encode(h.outcome); !encoded.ok())
+    h.fail(why::rollout, make_error(raft_errc::invalid, std::string(encoded.message())));
+  if (size_of_outcome(h.outcome) + h.result.size() > max_outcome_bytes)
+    h.fail(why::limit, make_error(raft_errc::too_large,
+                                  absl::StrCat("a write makes at most ", max_outcome_bytes,
+                                               " bytes of result, timers and calls")));
+  const auto of_timers = growth_of_timers(h.outcome);
+  h.fail(why::limit, check_queues(h.outcome, of_timers > 0));
+  if (h.error) return;
+  const auto growth = of_timers + growth_of_state_and_calls(h.outcome);
+  if (growth > 0 && !ignores_memory) h.fail(why::limit, check_memory());
+  if (h.error) return;
+  free_memory_ -= growth;
+  add_outcome(std::exchange(h.outcome, {}));
+}
+
+caf::error outcome_maker::check_memory() const {
+  if (free_memory_ > 0) return {};
+  return make_error(raft_errc::read_only, "the entities have reached entity-memory");
+}
+
+void outcome_maker::add_task_step(task_step step) {
+  constexpr size_t of_numbers = 16;
+  entry_bytes_ += of_numbers + (step.next ? step.next->error.size() : 0);
+  add_step(std::move(step));
+}
+
+void outcome_maker::add_set_aside_step(set_aside_step step) {
+  constexpr size_t of_numbers = 16;
+  entry_bytes_ += of_numbers + (step.next ? step.next->error.size() : 0);
+  add_step(std::move(step));
+}
+
+void outcome_maker::skip_ids(uint64_t up_to) {
+  if (up_to > draft_.last_id()) add_step(skipped_ids{up_to});
+  draft_.skip_ids(up_to);
+}
+
+bool outcome_maker::add_retry(const addressed_message& m, handled_message failed) {
+  if (has_decided()) return false;
+  retry_later(draft_, m, failed, !failed.waits_for_members());
+  if (!encoder_.encode(failed.outcome).ok()) return false;
+  add_outcome(std::move(failed.outcome));
+  return true;
+}
+
+bool outcome_maker::migrate(const entity_id& entity) {
+  const auto made = add_migrated(entity);
+  if (absl::IsUnavailable(made)) return false;
+  if (!made.ok() && !has_decided())
+    log_failure(entity.key, "cannot be migrated", std::string(made.message()));
+  return true;
+}
+
+absl::Status outcome_maker::add_migrated(const entity_id& entity) {
+  const machine_activity::request running(entity.key, entity.type);
+  has_refused_ |= running.is_refused();
+  if (running.is_refused()) return absl::AbortedError(running.refusal());
+  if (running.must_wait() || !machine_activity::hold_back(entity.type).empty())
+    return absl::UnavailableError("");
+  machine_activity::on_handler(entity.type);
+  machine_activity::on_key(entity.key);
+  TROUPE_TRY_LET(auto state, draft_.load(entity));
+  entity_outcome o{entity, {state_change::kind::whole, std::move(state).value_or("")}};
+  if (!draft_.program().at(entity.type).is_loadable(o.state.bytes))
+    return absl::InvalidArgumentError("its state could not be loaded again");
+  if (o.state.bytes.size() > max_outcome_bytes)
+    return absl::InvalidArgumentError("its state is too large");
+  TROUPE_TRY(encoder_.encode(o));
+  add_outcome(std::move(o));
+  return absl::OkStatus();
+}
+
+// A patch is possible only against bytes that all replicas have.
+void outcome_maker::add_outcome(entity_outcome&& o) {
+  TROUPE_CHECK(o.state.how <= state_change::kind::whole, "the draft gets whole states");
+  std::optional<state_change> patch;
+  const auto before =
+      o.state.how == state_change::kind::whole ? draft_.find(o.entity) : std::nullopt;
+  if (before && before->layout != entity_table::computed_layout)
+    patch = make_patch(before->bytes, o.state.bytes);
+  draft_.add(o);
+  entry_bytes_ += size_of_outcome(o);
+  if (patch) o.state = *std::move(patch);
+  add_step(std::move(o));
+}
+
+std::string_view outcome_maker::finish_entry(std::string result) {
+  entry_.number = ++last_number_;
+  entry_.result = std::move(result);
+  command_ = head_;
+  codec::append(command_, entry_);
+  entry_.steps.clear();
+  entry_.key.reset();
+  entry_.begins_evaluation = false;
+  entry_bytes_ = 0;
+  has_refused_ = false;
+  return command_;
+}
+
+// -- bounds ---------------------------------------------------------------------------------------
+//
+// A bound refuses only a write that adds to it. So an entity can always be erased, and can always
+// cancel a timer or replace it by one of the same size.
+
+int64_t outcome_maker::growth_of_timers(const entity_outcome& o) const {
+  const auto& timers = draft_.store().asked().timers().all();
+  const auto& pending = draft_.store().content().index.pending;
+  const auto size_of = [&](uint64_t agenda_id) {
+    return queue_usage::size_in(timer_queue, timers.at(agenda_id).second);
+  };
+  int64_t growth = o.event && o.event->fired != 0 ? -size_of(o.event->fired) : 0;
+  for (const auto id : o.cancelled)
+    if (const auto found = pending.find({o.entity, id}); found != pending.end())
+      growth -= size_of(found->second);
+  for (const auto& effect : o.effects)
+    if (effect.is_job() || (effect.is_timer() && !o.erases()))
+      growth += queue_usage::size_in(timer_queue, effect.entry);
+  return growth;
+}
+
+int64_t outcome_maker::growth_of_state_and_calls(const entity_outcome& o) const {
+  if (o.erases()) return 0;
+  int64_t growth = 0;
+  for (const auto& effect : o.effects)
+    if (effect.is_call()) growth += queue_usage::size_in(effect.queue, effect.entry);
+  if (o.state.how != state_change::kind::whole) return growth;
+  const auto before = draft_.find(o.entity);
+  growth += std::ssize(o.state.bytes);
+  return before ? growth - std::ssize(before->bytes)
+                : growth + std::ssize(o.entity.key) + int64_t{entity_table::overhead};
+}
+
+// Clients and timers are postponed long before these bounds on calls are reached. The bounds stop
+// calls between entities that multiply for ever. Such a call fails, since waiting would block the
+// calls behind it.
+caf::error outcome_maker::check_queues(const entity_outcome& o, bool adds_timers) const {
+  for (const auto& effect : o.effects) {
+    if (!effect.is_call() && !adds_timers) continue;
+    const auto* what = effect.is_call() ? "waiting calls" : effect.is_job() ? "tasks" : "timers";
+    if (draft_.usage().of(effect.queue, o.entity) >= max_key_bytes)
+      return make_error(raft_errc::busy, absl::StrCat("the entity has too many ", what));
+    if (effect.is_call() ? draft_.call_bytes() >= max_call_bytes
+                         : draft_.timer_bytes() >= agenda::max_timer_bytes)
+      return make_error(raft_errc::busy, absl::StrCat("the shard has too many ", what));
+  }
+  return {};
+}
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,101 @@
+#include "actors/entities/local_shard.h"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "actors/command_format.h"
+#include "actors/entities/hosted_shard.h"
+#include "actors/entities/program/shard_requests.h"
+#include "actors/replicated/effects/call_courier.h"
+#include "actors/replicated/types/own_request.h"
+#include "actors/runtime/compat/type_ids.h"
+
+namespace troupe::entity_detail {
+
+std::shared_ptr<machine> machine_of_all_keys(const actor_description& program) {
+  return machine_of_shard(program);
+}
+
+local_shard::local_shard(const actor_description& program, log_time start)
+    : program_(program), machine_(machine_of_shard(program)), now_(start) {
+  compat::register_types();  // errors need them on CAF 1.x
+  const auto version = machine_->supported_versions().newest;
+  machine_->set_version(version);
+  opening_ = machine_->format()->opening_for(
+      {.has_all = true, .version = version, .cluster = cluster_version::newest});
+  write("");  // logs the first decision
+}
+
+std::string local_shard::write(const std::string& entry) {
+  auto commands = opening_;
+  commands.add(entry);
+  for (;;) {
+    frames replacements, results;
+    machine_->evaluate({now_}, commands, replacements);
+    machine_->set_time(now_);
+    machine_->apply(next_, replacements, results);
+    next_ += replacements.size();
+    const bool has_decided = !(*replacements.begin()).empty();
+    if (!has_decided) return std::string(*std::next(results.begin(), opening_.size()));
+  }
+}
+
+std::string local_shard::read(const std::string& entry) {
+  frames results;
+  machine_->set_clock(now_);
+  machine_->query(entry, results);
+  return std::string(*results.begin());
+}
+
+void local_shard::deliver_calls() {
+  constexpr int max_passes = 100'000;
+  const auto asked = bytes_of({own_request::pending_calls{}, codec::encode(wanted_calls())});
+  for (int i = 0; i < max_passes; ++i) {
+    const auto waiting = value_in_result<call_batches>(read(asked)).value_or(call_batches());
+    if (waiting.of_target.empty()) return;
+    for (const auto& [target, batch] : waiting.of_target)
+      deliver(target, batch.caller, batch.calls);
+  }
+  throw std::runtime_error("the calls of the entities do not end");
+}
+
+void local_shard::deliver(const std::string& target, uint64_t caller,
+                          const numbered_entries& calls) {
+  const types_envelope sent{.source = caller, .messages = calls, .target = takes_late_responses};
+  const auto result = write(bytes_of({own_request::calls{}, codec::encode(sent)}));
+  const auto answer = value_in_result<types_envelope>(result);
+  if (!answer) throw std::runtime_error("a call is not delivered: " + to_text(error_in(result)));
+  const types_envelope responses{.messages = responses_to(program_, calls, *answer),
+                                 .target = target};
+  write(bytes_of({own_request::responses{}, codec::encode(responses)}));
+}
+
+size_t local_shard::run_tasks(type_hash task, const worker& work) {
+  const auto& program = *program_.shard;
+  wanted_tasks asked;
+  for (const auto& [id, m] : program.messages())
+    if (m.task == task) asked.wanted[id] = UINT64_MAX;
+  const auto due = value_in_result<task_batch>(
+                       read(bytes_of({for_shard(shard_request::due_tasks), codec::encode(asked)})))
+                       .value_or(task_batch())
+                       .due;
+  for (const auto& t : due) {
+    const auto m = program.address(t.entry).value();
+    const task_reports report{
+        {{t.agenda_id, t.failed_attempts, work(m.from.key, m.wrapped()), 0, true}}};
+    write(bytes_of({for_shard(shard_request::task_results), codec::encode(report)}));
+    deliver_calls();
+  }
+  return due.size();
+}
+
+void local_shard::advance_to(log_time end) {
+  for (auto due = machine_->due(); due && due <= end; due = machine_->due()) {
+    now_ = std::max(now_, due);
+    write("");  // any evaluation fires the due timers
+    deliver_calls();
+  }
+  now_ = std::max(now_, end);
+}
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,42 @@
+// One shard with all keys, without a cluster or a clock: the part of entity_world (entities.h) that
+// knows no types. It plays the leader and the courier.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "../replicated/types/actor_description.h"
+#include "../replicated/types/own_entries.h"
+
+namespace troupe::entity_detail {
+
+// Without sessions. It logs no outcomes until it is evaluated for the first time.
+std::shared_ptr<machine> machine_of_all_keys(const actor_description& program);
+
+class local_shard {
+ public:
+  local_shard(const actor_description& program, log_time start);
+
+  log_time now() const { return now_; }
+  // Both return the entry's result.
+  std::string write(const std::string& entry);
+  std::string read(const std::string& entry);
+  // Delivers calls and responses until none is left. Throws std::runtime_error if they never end.
+  void deliver_calls();
+  // Fires each timer at its time, and delivers its calls then.
+  void advance_to(log_time end);
+  // Gives each pending task of this type its last attempt, and returns their number.
+  using worker = std::function<std::string(const std::string& id, std::string_view task)>;
+  size_t run_tasks(type_hash task, const worker& work);
+
+ private:
+  void deliver(const std::string& target, uint64_t caller, const numbered_entries& calls);
+
+  const actor_description& program_;
+  std::shared_ptr<machine> machine_;
+  frames opening_;
+  log_time now_;
+  log_index next_{1};
+};
+
+}  // namespace troupe::entity_detail

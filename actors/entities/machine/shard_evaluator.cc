@@ -1,0 +1,138 @@
+#include "actors/entities/machine/shard_evaluator.h"
+
+#include <utility>
+#include <vector>
+
+#include "actors/entities/leader/evaluation.h"
+#include "actors/entities/machine/shard_format.h"
+#include "actors/entities/outside/entity_import.h"
+#include "actors/entities/outside/shard_tasks.h"
+#include "proto/check.h"
+
+namespace troupe::entity_detail {
+
+// Those of one evaluation.
+struct shard_evaluator::evaluations {
+  outcome_maker& maker;
+  evaluation messages;
+  task_evaluation tasks{maker};
+  entity_import imports{maker};
+};
+
+void shard_evaluator::start_over() {
+  encoder_ = nullptr;
+  due_work_ = {};
+}
+
+void shard_evaluator::evaluate(machine::moment now, frames_view commands, frames& replacements) {
+  const auto members = members_in(commands);
+  if (!members) return replacements.add_all(commands);
+  const auto count = commands.size(), count_before = replacements.size();
+  const auto bytes_before = replacements.bytes().size();
+  take_front(commands, opening_size);
+  prepare_encoder(*members);
+  // Making the encoder, filtering and running a handler may each lead to a decision.
+  const auto& decision = encoder_->decision();
+  const auto filtered = decision.empty() ? encoder_->filter(commands) : std::nullopt;
+  replacements.add({});  // the members are not logged
+  if (decision.empty()) add_outcomes(now, filtered ? filtered->view() : commands, replacements);
+  if (!decision.empty()) {
+    replacements.keep(count_before, bytes_before);
+    replace_by_decision(decision, count, replacements);
+    start_over();  // since the leader may drop the decision
+  }
+  TROUPE_CHECK(replacements.size() == count_before + count, "each command has one replacement");
+}
+
+void shard_evaluator::prepare_encoder(std::string_view members) {
+  if (encoder_ && members_ == members) return;
+  encoder_ =
+      std::make_unique<outcome_encoder>(store_.program(), readers_in(members, library_.agreed));
+  members_ = members;
+  // The new members may be able to read a state that could not be logged before.
+  store_.begin_migrations();
+}
+
+// Adds the work that was due, and then a replacement for each command. It stops at a decision.
+void shard_evaluator::add_outcomes(machine::moment now, frames_view commands, frames& into) {
+  outcome_maker maker(store_, *encoder_, turns_, now, memory_.free_bytes());
+  // The pass is taken out, so that the next one starts afresh after an exception.
+  auto pass = std::exchange(due_work_, {});
+  incoming_calls incoming(maker);
+  pass.run(maker, incoming);
+  into.add(maker.has_steps() ? maker.finish_entry("") : "");
+  evaluations p{maker, {maker, incoming, library_.keys}};
+  envelope_.close();
+  for (const auto command : commands) {
+    if (maker.has_decided()) break;
+    add_replacement(p, command, into);
+  }
+  pass.on_evaluated(maker.last_number());
+  due_work_ = std::move(pass);
+}
+
+// Adds the command's outcome, or the command itself if it runs no handler.
+void shard_evaluator::add_replacement(evaluations& p, std::string_view command, frames& into) {
+  const translator unchanged;
+  const auto& to_own = envelope_.take_message() ? envelope_.to_own() : unchanged;
+  const auto add_outcome_of_request = [&](std::string result) {
+    const auto outcome = p.maker.finish_entry(std::move(result));
+    p.messages.on_request_logged(outcome.size());
+    into.add(outcome);
+  };
+  const auto entry = parse_entry(command);
+  if (!entry) return into.add(command);
+  const auto own = own_entry_in(*entry);
+  if (!own) return add_outcome_of_request(p.messages.request(*entry, to_own));
+  if (const auto* keyed = own->as<own_request::idempotent>())
+    return add_outcome_of_request(p.messages.idempotent(own->payload, keyed->window_ms, to_own));
+  if (auto result = evaluate_own(p, *own))
+    return into.add(p.maker.finish_entry(*std::move(result)));
+  into.add(command);
+}
+
+// These two return the entry's result, or nullopt if it runs no handler and is logged as it is.
+std::optional<std::string> shard_evaluator::evaluate_own(evaluations& p, const own_entry& entry) {
+  if (const auto what = shard_request_in(entry)) return evaluate_command(p, *what, entry);
+  if (const auto* pause = entry.as<own_request::pause_calls>()) p.messages.on_pause(pause->ms != 0);
+  if (entry.is<own_request::fail_calls>()) return p.messages.fail_calls(std::string(entry.payload));
+  if (!entry.has_envelope() ||
+      !envelope_.open(entry, store_.program().description().types, store_.founding()))
+    return std::nullopt;
+  if (entry.is<own_request::types>()) return envelope_.answer();
+  if (entry.is<own_request::calls>())
+    return p.messages.calls(
+        envelope_.content(), envelope_.to_own(),
+        value_in_result<types_envelope>(envelope_.answer()).value_or(types_envelope()));
+  if (envelope_.content().messages.empty()) return std::nullopt;
+  return p.messages.responses(envelope_.content(), envelope_.to_own());
+}
+
+std::optional<std::string> shard_evaluator::evaluate_command(evaluations& p, shard_request what,
+                                                             const own_entry& entry) {
+  const auto field = entry.as<own_request::other>()->field;
+  switch (what) {
+    case shard_request::outcomes:
+      return error_result(make_error(raft_errc::invalid, "only a leader approves"));
+    case shard_request::retry_failures:
+      store_.begin_migrations();
+      return p.messages.end_failures(std::nullopt);
+    case shard_request::drop_failure:
+      return p.messages.end_failures(field);
+    case shard_request::task_results:
+      return p.tasks.take_reports(payload_of<task_reports>(entry));
+    case shard_request::retry_tasks:
+      return p.tasks.end_backoffs();
+    case shard_request::fail_task:
+      return p.tasks.fail(entry.payload);
+    case shard_request::import_lines:
+      return result_with(p.imports.add(payload_of<std::vector<std::string>>(entry)));
+    case shard_request::freeze:
+      p.maker.add_step(freeze_step{field != 0});
+      return result_with(field);
+    default:
+      return std::nullopt;
+  }
+}
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,51 @@
+// Replaces the commands that were proposed to a shard by their outcomes. It keeps what a leader
+// knows between evaluations, which is no part of the state.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "actors/entities/leader/due_work.h"
+#include "actors/entities/leader/outcome_encoder.h"
+#include "actors/entities/leader/turns.h"
+#include "actors/entities/replica/entity_memory.h"
+#include "actors/replicated/open_envelope.h"
+
+namespace troupe::entity_detail {
+
+class shard_evaluator {
+ public:
+  // All arguments must outlive it.
+  shard_evaluator(shard_store& store, const library_state& library, const entity_memory& memory)
+      : store_(store), library_(library), memory_(memory) {}
+
+  // As machine::evaluate and machine::due.
+  void evaluate(machine::moment now, frames_view commands, frames& replacements);
+  log_time due() const { return due_work_.due(store_); }
+
+  void on_decision() { encoder_ = nullptr; }
+  // What it has evaluated will not be applied, so it starts again from the applied state.
+  void start_over();
+
+ private:
+  struct evaluations;
+
+  void prepare_encoder(std::string_view members);
+  void add_outcomes(machine::moment now, frames_view commands, frames& into);
+  void add_replacement(evaluations& p, std::string_view command, frames& into);
+  std::optional<std::string> evaluate_own(evaluations& p, const own_entry& entry);
+  std::optional<std::string> evaluate_command(evaluations& p, shard_request what,
+                                              const own_entry& entry);
+
+  shard_store& store_;
+  const library_state& library_;
+  const entity_memory& memory_;
+  std::unique_ptr<outcome_encoder> encoder_;
+  std::string members_;  // for which the encoder was made
+  open_envelope envelope_;
+  due_work due_work_;
+  turns turns_;
+};
+
+}  // namespace troupe::entity_detail

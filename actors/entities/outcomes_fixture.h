@@ -1,0 +1,192 @@
+// Two replicas of one shard whose log has outcomes, without a cluster.
+#pragma once
+
+#include <memory>
+#include <random>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "actors/command_format.h"
+#include "actors/entities/hosted_shard.h"
+#include "actors/entities/program/shard_requests.h"
+#include "actors/entities/replica/shard_draft.h"
+#include "actors/entities/sample_entities.h"
+#include "actors/replicated/types/own_request.h"
+
+namespace samples::outcomes {
+
+inline int runs_of_user_code = 0;
+
+// The second release appends a field, and migrates.
+template <int Release>
+struct lottery {
+  static constexpr const char* log_name = "lottery";
+  static constexpr troupe::version_range versions{0, Release - 1};
+  using messages = troupe::types<add, get>;
+  int64_t drawn = 0, refunds = 0;
+  std::unordered_map<int64_t, uint64_t> tickets;
+
+  // Sells so many tickets, and draws a number.
+  int64_t on(const add& m) {
+    static std::random_device rng;
+    for (int64_t i = 0; i < m.n; ++i) tickets[rng()] = rng();
+    if (m.n < 0) ++refunds;
+    return drawn = rng();
+  }
+  int64_t on(const get& /*m*/) const { return drawn; }
+  void migrate(uint64_t /*to*/) {
+    if (tickets.size() == 13) throw std::runtime_error("unlucky");
+    drawn = -drawn;
+  }
+
+  friend auto inspect(auto& f, lottery& l) {
+    ++runs_of_user_code;
+    if constexpr (Release == 1) TROUPE_TRANSIENT(f, l.refunds);
+    if constexpr (Release == 1)
+      return TROUPE_FIELDS(f, l.drawn, l.tickets);
+    else
+      return TROUPE_FIELDS(f, l.drawn, l.tickets, l.refunds);
+  }
+};
+
+// It lists no response. Its handler for one throws once the entity is erased.
+struct buyer {
+  using messages = troupe::types<plan, get>;
+  static constexpr size_t shard_count = 4;
+  int64_t open = 0;
+
+  int64_t on(const plan& p, troupe::entity_effects<buyer>& fx) {
+    for (const auto& key : p.to) fx.call<counter>(key, add{p.pay});
+    if (p.erases) fx.erase();
+    return ++open;
+  }
+  int64_t on(const get& /*m*/) const { return open; }
+  void on(const troupe::response<add, int64_t>& r) {
+    if (open-- == 0) throw std::runtime_error(r.is_handler_error() ? "declined" : "not delivered");
+  }
+
+  friend auto inspect(auto& f, buyer& b) { return TROUPE_FIELDS(f, b.open); }
+};
+
+}  // namespace samples::outcomes
+
+namespace troupe::entity_detail {
+
+using samples::add;
+using samples::counter;
+using samples::get;
+using samples::plan;
+using samples::outcomes::buyer;
+using samples::outcomes::lottery;
+using texts = std::vector<std::string>;
+
+class outcomes_test : public testing::Test {
+ protected:
+  static constexpr size_t share = entity_write::max_waiting_calls / counter::shard_count;
+
+  outcomes_test() { compat::register_types(); }
+  void TearDown() override { EXPECT_EQ(digest_at(*leader_), digest_at(*follower_)); }
+
+  static uint64_t digest_at(machine& m) {
+    for (const auto source = m.begin_digest();;)
+      if (const auto digest = source->next()) return digest->value;
+  }
+  static std::string text_of(std::string_view result) {
+    if (result == postponed_result()) return "postponed";
+    const auto number = value_in_result<int64_t>(result);
+    return number ? std::to_string(*number) : to_text(error_in(result));
+  }
+  template <class E = counter>
+  static std::string to(const std::string& key, auto m) {
+    return entry_for_entity<E>(key, std::move(m));
+  }
+  static std::string calls_of(uint64_t id, const std::string& key, auto m) {
+    const auto call = entry_of(request_to<counter, decltype(m)>{key, {1, "x"}, m});
+    return bytes_of({own_request::calls{},
+                     codec::encode(types_envelope{.source = 1, .messages = {{id, call}}})});
+  }
+
+  // Logs any decisions, and returns the work that was due and the replacements.
+  frames evaluate(const texts& entries) {
+    members_.descriptions[node_id(2)] = follower_->format()->description();
+    auto commands = leader_->format()->opening_for(members_);
+    for (const auto& entry : entries) commands.add(entry);
+    for (;;) {
+      frames replacements;
+      leader_->evaluate({now_}, commands, replacements);
+      auto rest = replacements.view();
+      const auto decision = take_front(rest, 1);
+      if ((*decision.begin()).empty()) return frames(rest);
+      commit(decision);
+    }
+  }
+  // Applies the entries at both replicas, and returns the bytes of their results.
+  frames apply(frames_view entries) {
+    frames results;
+    for (auto* replica : {follower_.get(), leader_.get()}) {
+      results.clear();
+      replica->set_time(now_);
+      replica->apply(next_, entries, results);
+    }
+    next_ += entries.size();
+    return results;
+  }
+  texts commit(frames_view entries) {
+    texts all;
+    for (const auto result : apply(entries)) all.push_back(text_of(result));
+    return all;
+  }
+  texts write_all(const texts& entries) {
+    const auto results = commit(evaluate(entries));
+    return {results.begin() + 1, results.end()};
+  }
+  std::string write(const std::string& entry) { return write_all({entry}).front(); }
+  void pass(uint64_t ms) {
+    now_ += ms;
+    while (leader_->due() && leader_->due() <= now_) write_all({});
+  }
+  std::string query(const std::string& entry) {
+    frames results;
+    follower_->query(entry, results);
+    return std::string(*results.begin());
+  }
+  template <class E = counter>
+  std::string read(const std::string& key) {
+    return text_of(query(to<E>(key, get{})));
+  }
+  void fail_calls_to(const std::string& key) {
+    const auto& target = group_of_shard(shard_of(key, 4));
+    const auto waiting = [&] {
+      return value_in_result<call_backlogs>(query(bytes_of({own_request::waiting_calls{}})))
+          .value_or(call_backlogs());
+    };
+    while (waiting().contains(target)) write(bytes_of({own_request::fail_calls{}, target}));
+  }
+  entity_failures failures() {
+    return value_in_result<entity_failures>(query(bytes_of({own_request::failures{}})))
+        .value_or(entity_failures());
+  }
+  template <class... Es>
+  absl::Status restart(std::shared_ptr<machine>& replica) {
+    auto next = machine_of_entities<Es...>();
+    next->set_version(members_.version);
+    auto restored = next->restore(*replica->begin_snapshot());
+    if (restored.ok()) replica = std::move(next);
+    return restored;
+  }
+  void begin_lottery() {
+    leader_ = machine_of_entities<lottery<1>>();
+    follower_ = machine_of_entities<lottery<1>>();
+  }
+
+  std::shared_ptr<machine> leader_ = machine_of_entities<counter, buyer>(),
+                           follower_ = machine_of_entities<counter, buyer>();
+  command_format::readers members_{.has_all = true, .cluster = cluster_version::outcomes};
+  log_time now_{1000};
+  log_index next_{1};
+};
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,197 @@
+#include "actors/entities/outside/entity_import.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/protocol/recorder/machine_activity.h"
+#include "actors/replicated/handler.h"
+#include "actors/replicated/json/json_parser.h"
+#include "actors/runtime/compat/errors.h"
+#include "storage/try.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+using nlohmann::json;
+
+constexpr size_t uuid_bytes = 36;
+// Leaves room for the ids that follow.
+constexpr uint64_t max_imported_id = uint64_t{1} << 62;
+
+// These two are the members of a line and of an effect whose types are fixed.
+struct line_members {
+  std::string type, key;
+  std::optional<uint64_t> version;
+  uint64_t last_id = 0;
+  friend auto inspect(auto& f, line_members& l) {
+    return TROUPE_FIELDS(f, l.type, l.key, l.version, l.last_id);
+  }
+};
+
+struct effect_members {
+  uint64_t id = 0;
+  std::string name, task_id;
+  std::optional<uint64_t> due_ms;
+  friend auto inspect(auto& f, effect_members& e) {
+    return TROUPE_FIELDS(f, e.id, e.name, e.task_id, e.due_ms);
+  }
+};
+
+template <class T>
+absl::StatusOr<T> read_members(const json& object) {
+  static const auto* const type =
+      new codec::schema(codec::schema::parse(codec::description_of<T>().schema).value());
+  TROUPE_TRY_LET(const auto bytes, codec::from_parsed_json(*type, object));
+  return codec::decode<T>(bytes).value();
+}
+
+// Null if it is missing.
+json take_member(json& object, const char* name) {
+  if (!object.contains(name)) return nullptr;
+  json value = std::move(object[name]);
+  object.erase(name);
+  return value;
+}
+
+absl::Status wrong_line(const auto&... why) {
+  return absl::InvalidArgumentError(absl::StrCat(why...));
+}
+
+absl::Status status_of_error(const caf::error& why) {
+  return why ? wrong_line(compat::to_plain(why).text) : absl::OkStatus();
+}
+
+// One line, in this program's types.
+class parsed_line {
+ public:
+  explicit parsed_line(const shard_store& store) : store_(store) {}
+
+  // The program's `inspect` and `migrate` may throw.
+  absl::Status parse(const std::string& line) try {
+    TROUPE_TRY_LET(json object,
+                   codec::parse_json(line, {codec::max_state_depth, max_entity_line_bytes}));
+    const json state = take_member(object, "state");
+    json timers = take_member(object, "timers"), tasks = take_member(object, "tasks");
+    TROUPE_TRY_LET(const auto members, read_members<line_members>(object));
+    TROUPE_TRY_LET(outcome.entity.type, program_.type_named(members.type));
+    TROUPE_TRY(status_of_error(check_own_key(members.key, store_.group(), program_.shard_count())));
+    outcome.entity.key = members.key;
+    last_id = members.last_id;
+    if (state.is_null() && (tasks.empty() || !timers.empty())) return wrong_line("it has no state");
+    if (!state.is_null()) TROUPE_TRY(named("state", add_state(state, members.version)));
+    for (auto& timer : timers) TROUPE_TRY(named("timers", add_effect(timer, kind::timer)));
+    for (auto& task : tasks) TROUPE_TRY(named("tasks", add_effect(task, kind::task)));
+    return last_id <= max_imported_id ? absl::OkStatus() : wrong_line("an id is above 2^62");
+  } catch (...) {
+    return wrong_line(to_text(error_of_exception()));
+  }
+
+  entity_outcome outcome;
+  uint64_t last_id = 0;
+
+ private:
+  using kind = entity_message::kind;
+
+  static absl::Status named(const char* member, const absl::Status& s) {
+    return s.ok() ? s : wrong_line(member, ": ", s.message());
+  }
+
+  absl::Status add_state(const json& value, std::optional<uint64_t> version) {
+    const auto& type = program_.at(outcome.entity.type);
+    const auto* table = store_.table_of(outcome.entity.type);
+    if (table == nullptr) return wrong_line("a host lacks this type");
+    const auto reached = version.value_or(table->version());
+    if (reached < type.versions.oldest.value || reached > table->version())
+      return wrong_line("it has version ", reached, ", and the shard takes ",
+                        version_range(type.versions.oldest.value, table->version()).text());
+    TROUPE_TRY_LET(const auto bytes, codec::from_parsed_json(type.parsed.value(), value));
+    TROUPE_TRY(status_of_error(check_state(type, bytes)));
+    // This gives sets and maps the order that they have in a stored state.
+    codec::reader from(bytes, codec::max_state_depth);
+    TROUPE_TRY_LET(auto state, table->migrate(type.take_state(from), reached, type));
+    outcome.state = {state_change::kind::whole, std::move(state)};
+    return status_of_error(check_state(type, outcome.state.bytes));
+  }
+
+  // A task begins its attempts anew.
+  absl::Status add_effect(json& object, kind what) {
+    const json message = take_member(object, "message");
+    for (const auto* ignored : {"error", "failed_attempts"}) take_member(object, ignored);
+    TROUPE_TRY_LET(const auto e, read_members<effect_members>(object));
+    const auto& owner = outcome.entity;
+    const auto type = program_.messages().find(id_of_name(e.name));
+    if (type == program_.messages().end() || type->second.what != what ||
+        type->second.entity != owner.type)
+      return wrong_line("this type of entity has none with the name ", e.name);
+    if (e.id == 0 || !ids_.insert(e.id).second) return wrong_line("each needs an id of its own");
+    const bool is_task = what == kind::task;
+    if (is_task && e.task_id.size() != uuid_bytes)
+      return wrong_line("each needs a UUID as its task_id");
+    if (!is_task && !e.due_ms)
+      return wrong_line("each needs a due_ms; a parked one has none, since it has harmed a host");
+    TROUPE_TRY_LET(auto body, codec::from_parsed_json(type->second.wrapped, message));
+    body.insert(0, is_task ? prefix_of_task(e.task_id, owner) : prefix_of_timer(owner.key, e.id));
+    if (!program_.description().is_readable.at(type->first)(body))
+      return wrong_line(e.name, " cannot be decoded");
+    if (is_task && body.size() > entity_limits::task_bytes)
+      return wrong_line("each has at most ", entity_limits::task_bytes, " bytes");
+    std::string head;
+    begin_entry(type->first, {}, head);
+    const auto due = std::clamp<uint64_t>(e.due_ms.value_or(0), 1, entity_write::parked_due - 1);
+    outcome.effects.push_back(
+        {.entry = head + body, .due = is_task ? job_table::stored_due : due, .imported_id = e.id});
+    last_id = std::max(last_id, e.id);
+    return absl::OkStatus();
+  }
+
+  const shard_store& store_;
+  const shard_program& program_ = store_.program();
+  std::set<uint64_t> ids_;
+};
+
+}  // namespace
+
+import_result check_import(const shard_store& store, const std::vector<std::string>& lines) {
+  size_t taken = 0;
+  for (machine_activity::time_slice slice; taken < lines.size() && !slice.is_over(); ++taken)
+    if (const auto parsed = parsed_line(store).parse(lines[taken]); !parsed.ok())
+      return {.taken = taken, .error = std::string(parsed.message())};
+  return {taken};
+}
+
+import_result entity_import::add(const std::vector<std::string>& lines) {
+  import_result counts;
+  for (; counts.taken < lines.size() && maker_.take_turn(turns::source::import); ++counts.taken) {
+    counts.error = std::string(add_line(lines[counts.taken], counts).message());
+    if (!counts.error.empty()) break;
+  }
+  return counts;
+}
+
+absl::Status entity_import::add_line(const std::string& line, import_result& counts) {
+  const auto& store = maker_.draft().store();
+  parsed_line parsed(store);
+  TROUPE_TRY(parsed.parse(line));
+  const auto entity = parsed.outcome.entity;
+  TROUPE_TRY_LET(const auto state, maker_.draft().load(entity));
+  const auto tasks = store.content().tasks.ids_of(entity);
+  if (state || added_.contains(entity) || !tasks.empty()) {
+    const auto is_pending = [&](const entity_effect& e) {
+      const auto id = e.imported_id.value();
+      return e.is_job() ? tasks.contains(id) : maker_.draft().has_timer(entity, id);
+    };
+    ++counts.existing;
+    if (state.value_or("") != parsed.outcome.state.bytes ||
+        !std::ranges::all_of(parsed.outcome.effects, is_pending))
+      counts.differing.push_back(counts.taken);
+    return absl::OkStatus();
+  }
+  maker_.skip_ids(parsed.last_id);
+  handled_message h{std::move(parsed.outcome)};
+  maker_.admit(h);
+  if (!h.error) added_.insert(entity);
+  return status_of_error(h.error);
+}
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,84 @@
+#include "actors/entities/outside/shard_queries.h"
+
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "actors/entities/outside/entity_import.h"
+#include "actors/entities/outside/entity_report.h"
+#include "actors/entities/outside/shard_feed.h"
+#include "actors/entities/outside/shard_tasks.h"
+#include "actors/protocol/recorder/key_text.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+template <class T>
+std::string result_or_error(const absl::StatusOr<T>& made) {
+  if (made.ok()) return result_with(*made);
+  return error_result(
+      make_error(absl::IsUnavailable(made.status()) ? raft_errc::not_ready : raft_errc::invalid,
+                 std::string(made.status().message())));
+}
+
+entity_failures list_failures(const shard_store& store) {
+  const auto& c = store.content();
+  entity_failures found{c.index.failing.size()};
+  for (const auto& [id, entity] : c.index.failing) {
+    if (found.oldest.size() == entity_failures::max_listed) break;
+    const auto& [type, key] = entity;
+    found.oldest.push_back({id, type, key, c.errors.contains(id) ? c.errors.at(id) : "",
+                            c.index.is_failing_timer({id_of_name(type), key}, id)});
+  }
+  return found;
+}
+
+}  // namespace
+
+std::string answer_query(const shard_store& store, const own_entry& query) {
+  if (query.is<own_request::failures>()) return result_with(list_failures(store));
+  const auto what = shard_request_in(query);
+  if (!what) return "";
+  switch (*what) {
+    case shard_request::entity: {
+      const auto [type, key] = payload_of<std::pair<std::string, std::string>>(query);
+      return result_or_error(report_entity(store, type, key));
+    }
+    case shard_request::due_tasks:
+      return due_tasks(store, payload_of<wanted_tasks>(query));
+    case shard_request::tasks:
+      return list_tasks(store);
+    case shard_request::changes:
+      return result_or_error(changes_after(store, payload_of<change_query>(query)));
+    case shard_request::summary:
+      return result_with(summarize(store));
+    case shard_request::export_page:
+      return result_or_error(export_entities(store, payload_of<export_query>(query)));
+    case shard_request::check_import:
+      return result_with(check_import(store, payload_of<std::vector<std::string>>(query)));
+    case shard_request::set_aside_calls:
+      return result_with(list_set_aside(store));
+    default:
+      return "";
+  }
+}
+
+std::string problem_of(const shard_store& store) {
+  if (store.content().is_frozen) return "the entities are frozen until `ctl entities thaw`";
+  for (const auto& [id, table] : store.content().tables)
+    if (!table.migrates_from() && table.oldest_stored_version() < table.version())
+      return "an entity of " + store.program().at(id).name +
+             " cannot be migrated; the leader's log has its key";
+  if (const auto& calls = store.content().set_aside; !calls.failing().empty()) {
+    const auto& to = calls.all().at(*calls.failing().begin()).between.first;
+    return absl::StrCat("a call to ", store.program().at(to.type).name, " with the ",
+                        key_text(to.key), " is set aside; see `ctl failures`");
+  }
+  const auto tasks = store.content().tasks.failing();
+  if (auto of_events = store.content().index.problem(); tasks == 0 || !of_events.empty())
+    return of_events;
+  return absl::StrCat(tasks, tasks == 1 ? " task keeps" : " tasks keep",
+                      " failing; see `ctl tasks`");
+}
+
+}  // namespace troupe::entity_detail

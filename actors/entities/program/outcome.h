@@ -1,0 +1,162 @@
+// What the log of a shard holds: the steps that its leader has decided. A replica only carries them
+// out. The fields are in logs, and never change.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "../../replicated/effects/job_table.h"
+#include "../../replicated/idempotency_table.h"
+#include "shard_messages.h"
+
+namespace troupe::entity_detail {
+
+// Where an effect waits: 0 is the queue of timers and jobs, and n + 1 that of the calls to shard n.
+using queue_id = uint32_t;
+inline constexpr queue_id timer_queue = 0;
+
+// A timer, a call, or a job: a task, or a call that is set aside.
+struct entity_effect {
+  queue_id queue = timer_queue;
+  std::string entry;
+  uint64_t due = 0;         // the log time at which a timer fires, or job_table::stored_due
+  std::string schema = {};  // of a retired type; all others are logged in the agreed types
+  // The id that the entity has got for it in another cluster; of a call that is set aside, the id
+  // that its sender has got.
+  std::optional<uint64_t> imported_id = {};
+
+  bool is_call() const { return queue != timer_queue; }
+  bool is_job() const { return due == job_table::stored_due; }
+  bool is_timer() const { return !is_call() && !is_job(); }
+  friend auto inspect(auto& f, entity_effect& e) {
+    return f(e.queue, e.entry, e.due, e.schema, e.imported_id);
+  }
+};
+
+// Of an error that is kept for operators.
+inline constexpr size_t max_error_bytes = 500;
+
+// The end of an event, which is a timer or a response. An event has nobody to get an error, so one
+// that fails becomes a timer of the agenda again.
+struct event_end {
+  bool is_timer = false;
+  uint64_t id = 0;                          // that the entity got for the timer or call
+  uint64_t fired = 0;                       // the agenda's timer that has brought the event, if any
+  std::optional<entity_effect> retry = {};  // without an entry, it has that of `fired`
+  std::string error = {};                   // why an operator must look at that retry, if so
+
+  friend auto inspect(auto& f, event_end& e) {
+    return f(e.is_timer, e.id, e.fired, e.retry, e.error);
+  }
+};
+
+struct state_change {
+  // state_patch.h makes and applies the last two.
+  enum class kind : uint8_t { none = 0, erased = 1, whole = 2, spliced = 3, compressed = 4 };
+
+  kind how = kind::none;
+  std::string bytes = {};
+
+  friend auto inspect(auto& f, state_change& c) { return f(c.how, c.bytes); }
+};
+
+// What one run of a handler has done to its entity.
+struct entity_outcome {
+  entity_id entity;
+  state_change state = {};
+  std::vector<entity_effect> effects = {};  // they get the agenda's next ids, in this order
+  std::vector<uint64_t> cancelled = {};
+  std::optional<event_end> event = {};
+
+  bool erases() const { return state.how == state_change::kind::erased; }
+  friend auto inspect(auto& f, entity_outcome& o) {
+    return f(o.entity, o.state, o.effects, o.cancelled, o.event);
+  }
+};
+
+// The results of another shard's calls, which it may ask for again.
+struct handled_calls {
+  uint64_t caller = 0, oldest = 0;  // as in caller_table::begin_batch
+  std::string result_types = {};    // encoded used_types
+  std::vector<std::tuple<uint64_t, type_hash, std::string>> results = {};
+
+  friend auto inspect(auto& f, handled_calls& c) {
+    return f(c.caller, c.oldest, c.result_types, c.results);
+  }
+};
+
+// This shard's calls to a target have had their responses, up to an id.
+struct finished_calls {
+  std::string target;
+  uint64_t up_to = 0;
+  bool are_abandoned = false;  // by an operator
+
+  friend auto inspect(auto& f, finished_calls& c) { return f(c.target, c.up_to, c.are_abandoned); }
+};
+
+struct migration_step {
+  type_hash type = 0;
+  std::optional<std::string> next_key;  // none: the pass over all keys is complete
+
+  friend auto inspect(auto& f, migration_step& m) { return f(m.type, m.next_key); }
+};
+
+struct task_progress {
+  uint64_t failed_attempts = 0;
+  uint64_t due = 0;        // the log time of its next attempt
+  std::string error = {};  // of the last one
+  friend auto inspect(auto& f, task_progress& p) { return f(p.failed_attempts, p.due, p.error); }
+};
+
+struct task_step {
+  uint64_t agenda_id = 0;
+  std::optional<task_progress> next = {};  // none: it has had its response
+  friend auto inspect(auto& f, task_step& s) { return f(s.agenda_id, s.next); }
+};
+
+struct next_attempt {
+  uint64_t due = 0;        // a log time
+  std::string error = {};  // of the last attempt; empty if it only waits for an earlier call
+  friend auto inspect(auto& f, next_attempt& a) { return f(a.due, a.error); }
+};
+
+// Needs cluster version 6, as does the effect that sets a call aside.
+struct set_aside_step {
+  uint64_t agenda_id = 0;
+  std::optional<next_attempt> next = {};  // none: its response is on its way
+  friend auto inspect(auto& f, set_aside_step& s) { return f(s.agenda_id, s.next); }
+};
+
+// Imported states may hold the ids up to this one, so no new effect gets them.
+struct skipped_ids {
+  uint64_t up_to = 0;
+  friend auto inspect(auto& f, skipped_ids& s) { return f(s.up_to); }
+};
+
+struct freeze_step {
+  bool is_on = false;
+  friend auto inspect(auto& f, freeze_step& s) { return f(s.is_on); }
+};
+
+// The payload of shard_request::outcomes, which replaces one command.
+struct outcome_entry {
+  using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step,
+                            task_step, skipped_ids, freeze_step, set_aside_step>;
+
+  // An entry is valid only after those that were evaluated with it and before it. The numbers show
+  // whether one of them was left out, as when its session has just been evicted.
+  uint64_t number = 0;
+  bool begins_evaluation = false;
+  std::string result;
+  std::vector<step> steps;
+  std::optional<idempotency_table::record> key = {};  // under which the result is kept
+
+  friend auto inspect(auto& f, outcome_entry& e) {
+    return f(e.number, e.begins_evaluation, e.result, e.steps, e.key);
+  }
+};
+
+}  // namespace troupe::entity_detail

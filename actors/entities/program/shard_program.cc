@@ -1,0 +1,118 @@
+#include "actors/entities/program/shard_program.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_replace.h"
+#include "actors/replicated/json/json.h"
+
+namespace troupe::entity_detail {
+
+shard_program::shard_program(size_t shard_count)
+    : shard_count_(shard_count), builder_(kind_of_shards(shard_count)) {
+  description_.is_shard = true;
+  description_.shard = this;
+  // A write may wait for one such batch of every shard on its host.
+  description_.max_timers_per_batch = 256;
+}
+
+shard_program& shard_program::make(size_t shard_count, const described_type& state) {
+  auto& made = *new shard_program(shard_count);
+  made.builder_.set_state(state);
+  return made;
+}
+
+void shard_program::add_type(entity_type type) {
+  type.schema = schema_of_entity(description_.types.state, type.name);
+  type.parsed = codec::schema::parse(type.schema);
+  versions_.oldest = std::max(versions_.oldest, type.versions.oldest);
+  versions_.newest = std::max(versions_.newest, type.versions.newest);
+  const auto id = type_ids_.emplace_back(id_of_name(type.name));
+  types_[id] = std::move(type);
+  // A type that has `migrate` and no `versions` relies on those of the other types.
+  for (auto& [any, t] : types_) {
+    if (!t.has_own_versions && t.migrate != nullptr) t.versions = versions_;
+    description_.types.entities[t.name] = {t.versions.oldest.value, t.versions.newest.value};
+  }
+}
+
+entity_message& shard_program::add_message(type_hash id, entity_message::kind what,
+                                           type_hash entity) {
+  using kind = entity_message::kind;
+  if (what == kind::read || what == kind::write) builder_.set_is_read(id, what == kind::read);
+  const auto schema = codec::schema::parse(description_.types.messages.at(id).schema);
+  // The requests of an entity are added before its timers.
+  const auto twin =
+      what == kind::timer ? id_of_name(absl::StrReplaceAll(name_of(id), {{"/timer/", "/"}})) : 0;
+  if (messages_.contains(twin)) messages_.at(twin).twin = id;
+  return messages_[id] = {.what = what,
+                          .entity = entity,
+                          .schema = schema,
+                          .wrapped = schema ? schema->of_last_field() : codec::schema(),
+                          .twin = twin};
+}
+
+void shard_program::add_handler(type_hash message, type_hash entity, entity_handler handler) {
+  messages_.at(message).handlers[entity] = handler;
+}
+
+const entity_type* shard_program::find(type_hash id) const {
+  const auto found = types_.find(id);
+  return found != types_.end() ? &found->second : nullptr;
+}
+
+std::optional<addressed_message> shard_program::address(const message_entry& entry) const {
+  using kind = entity_message::kind;
+  const auto found = messages_.find(entry.id);
+  if (found == messages_.end()) return std::nullopt;
+  addressed_message m{&found->second, entry, {found->second.entity, ""}};
+  codec::reader fields(entry.body);
+  if (m.is(kind::timer)) {
+    static_cast<void>(fields(m.to.key, m.id));
+  } else if (m.is(kind::response)) {
+    m.from.type = m.to.type;
+    static_cast<void>(fields(m.id, m.from.key, m.to.type, m.to.key));
+  } else if (m.is(kind::task)) {
+    static_cast<void>(fields(m.from.key, m.to.type, m.to.key));
+  } else if (!m.is(kind::listing)) {
+    static_cast<void>(fields(m.to.key, m.from.type, m.from.key));
+  }
+  return fields.failure() == nullptr ? std::optional(std::move(m)) : std::nullopt;
+}
+
+std::optional<addressed_message> shard_program::address(std::string_view entry) const {
+  const auto parsed = parse_entry(entry);
+  return parsed ? address(*parsed) : std::nullopt;
+}
+
+std::string_view addressed_message::wrapped() const {
+  using kind = entity_message::kind;
+  const auto before = is(kind::timer)  ? prefix_of_timer(to.key, id)
+                      : is(kind::task) ? prefix_of_task(from.key, to)
+                                       : prefix_of_request(to.key, from);
+  return entry.body.substr(before.size());
+}
+
+absl::StatusOr<type_hash> shard_program::type_named(const std::string& name) const {
+  std::vector<type_hash> found;
+  std::string all;
+  for (const auto id : type_ids_) {
+    const auto& own = at(id).name;
+    if (own == name) return id;
+    if (codec::without_namespace(own) == name) found.push_back(id);
+    absl::StrAppend(&all, all.empty() ? "" : ", ", own);
+  }
+  if (found.size() == 1) return found.front();
+  return absl::NotFoundError("name one of these types: " + all);
+}
+
+std::string schema_of_entity(const std::string& of_shard, const std::string& name) {
+  const auto all = codec::schema::parse(of_shard);
+  if (!all) return "";
+  const auto field = std::ranges::find(all->root().parts, name, &codec::schema::part::name);
+  if (field == all->root().parts.end()) return "";
+  const auto& key_and_state = all->types[all->types[field->type].parts.at(0).type];
+  return all->of_type(key_and_state.parts.at(1).type).bytes();
+}
+
+}  // namespace troupe::entity_detail

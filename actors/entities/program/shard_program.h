@@ -1,0 +1,120 @@
+// The entities of a program without their C++ types: what shard.h gives to the rest of this folder.
+// States and messages are bytes in the program's own types.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "../../replicated/description_builder.h"
+#include "../../replicated/types/value_size.h"
+#include "shard_messages.h"
+
+namespace troupe::entity_detail {
+
+class entity_write;
+
+struct entity_type {
+  std::string name;
+  version_range versions;
+  bool has_own_versions = false;   // the struct declares `versions`
+  uint64_t feed_retention_ms = 0;  // 0: it has no feed
+  // These may throw.
+  const std::string& (*new_state)() = nullptr;
+  bool (*is_loadable)(std::string_view state) = nullptr;
+  std::string (*migrate)(std::string_view state, uint64_t to) = nullptr;  // null if it has none
+  // Between these bytes and those of a state within a shard_layout.
+  std::string (*take_state)(codec::reader& from) = nullptr;
+  void (*put_state)(std::string_view state, codec::writer& into) = nullptr;
+
+  std::string schema = {};
+  parsed_schema parsed = {};
+};
+
+struct entity_handler {
+  // Returns false if the message cannot be decoded. The exceptions of the handler pass through.
+  bool (*run)(std::string_view body, entity_write& w) = nullptr;
+  bool is_listed = true;  // false for a response that `responses` lacks, which 0.5.0 ignored
+};
+
+// One of the wrappers in shard_messages.h, or the response to one.
+struct entity_message {
+  enum class kind : uint8_t { write, read, listing, timer, response, task };
+
+  kind what = kind::write;
+  type_hash entity = 0;                               // for a response, the one that was called
+  std::map<type_hash, entity_handler> handlers = {};  // by the type of entity
+  std::string (*error_in)(std::string_view body) = nullptr;  // of a response that has failed
+  parsed_schema schema = {};
+  codec::schema wrapped = {};  // of the program's message; not for a response
+  type_hash task = 0;          // of a task: the id of its type without the wrapper
+  type_hash twin = 0;          // the timer or request that has the same handler, if any
+};
+
+// A message, and whom it concerns. A task is addressed to its owner, and has its id as the sender's
+// key.
+struct addressed_message {
+  const entity_message* type = nullptr;
+  message_entry entry{};
+  entity_id to = {}, from = {};  // the sender's key is empty for a client and a timer
+  uint64_t id = 0;               // of a timer, or of the call that a response answers
+
+  bool is(entity_message::kind what) const { return type->what == what; }
+  bool is_event() const {
+    return is(entity_message::kind::timer) || is(entity_message::kind::response);
+  }
+  bool is_request() const { return !is_event() && !is(entity_message::kind::task); }
+  // The program's message in a request, timer or task.
+  std::string_view wrapped() const;
+  bool is_from_entity() const { return !from.key.empty(); }
+};
+
+class shard_program {
+ public:
+  // -- for shard.h --
+
+  // The result lives until the process ends. `state` is a shard_layout.
+  static shard_program& make(size_t shard_count, const described_type& state);
+  description_builder& builder() { return builder_; }
+  void add_type(entity_type type);
+  // Call it after the builder has the message.
+  entity_message& add_message(type_hash id, entity_message::kind what, type_hash entity);
+  void add_handler(type_hash message, type_hash entity, entity_handler handler);
+
+  // -- for the shard --
+
+  const actor_description& description() const { return description_; }
+  size_t shard_count() const { return shard_count_; }
+  // The maximum of the types' oldest versions, and of their newest: {0, 2} and {1, 1} give {1, 2}.
+  version_range machine_versions() const { return versions_; }
+  // In the order of the program's list.
+  const std::vector<type_hash>& type_ids() const { return type_ids_; }
+  const entity_type* find(type_hash id) const;
+  const entity_type& at(type_hash id) const { return types_.at(id); }
+  // `name` is a log name, with or without its namespace.
+  absl::StatusOr<type_hash> type_named(const std::string& name) const;
+  const std::map<type_hash, entity_message>& messages() const { return messages_; }
+  const std::string& name_of(type_hash message) const {
+    return description_.types.messages.at(message).name;
+  }
+  // Decodes only the wrapper. Returns nullopt for an unknown or malformed one.
+  std::optional<addressed_message> address(const message_entry& entry) const;
+  std::optional<addressed_message> address(std::string_view entry) const;
+
+ private:
+  explicit shard_program(size_t shard_count);
+
+  size_t shard_count_;
+  description_builder builder_;
+  actor_description& description_ = builder_.fields();
+  version_range versions_;
+  std::vector<type_hash> type_ids_;
+  std::map<type_hash, entity_type> types_;
+  std::map<type_hash, entity_message> messages_;
+};
+
+// The schema of one type of entity within that of a shard_layout; empty if it lacks the type.
+std::string schema_of_entity(const std::string& of_shard, const std::string& name);
+
+}  // namespace troupe::entity_detail

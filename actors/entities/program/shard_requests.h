@@ -1,0 +1,186 @@
+// The commands and queries for the library that only a shard knows, with their payloads and
+// answers.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/replicated/types/own_request.h"
+
+namespace troupe::entity_detail {
+
+// The log has these numbers, which own_request::numbers leaves out. Every command needs
+// cluster version 5.
+enum class shard_request : uint8_t {
+  // -- of the leader itself --
+  members = 18,   // the first command of command_format::opening_for, with its `readers`
+  due_work = 19,  // the second one
+  outcomes = 20,  // with an outcome_entry
+
+  // -- commands --
+  retry_failures = 22,  // returns how many timers, responses and calls it has found
+  drop_failure = 23,    // the same for the one whose id is the request's field
+  task_results = 27,    // with task_reports; returns a task_receipt
+  retry_tasks = 29,     // returns how many it has made due
+  fail_task = 30,       // with a task's id; returns how many it has found
+  import_lines = 35,    // with lines of JSON; returns an import_result
+  freeze = 36,          // thaws if the request's field is 0
+
+  // -- queries --
+  entity = 24,           // with the name of a type and a key, for the entity as JSON
+  due_tasks = 26,        // with a wanted_tasks, for a task_batch
+  tasks = 28,            // for a task_list
+  changes = 31,          // with a change_query, for a change_page
+  summary = 32,          // for a shard_summary
+  export_page = 33,      // with an export_query, for an exported_page
+  check_import = 34,     // as import_lines
+  set_aside_calls = 37,  // for entity_failures
+};
+
+// For own_entry::request.
+inline own_request::other for_shard(shard_request what, uint64_t field = 0) {
+  return {static_cast<uint64_t>(what), field};
+}
+// The result may be a number without a name, of a later release.
+inline std::optional<shard_request> shard_request_in(const own_entry& entry) {
+  const auto* other = entry.as<own_request::other>();
+  if (other == nullptr || other->number > UINT8_MAX) return std::nullopt;
+  return static_cast<shard_request>(other->number);
+}
+inline bool is_shard_command(const own_entry& entry) {
+  using enum shard_request;
+  const auto what = shard_request_in(entry);
+  return what == outcomes || what == retry_failures || what == drop_failure ||
+         what == task_results || what == retry_tasks || what == fail_task || what == import_lines ||
+         what == freeze;
+}
+// A malformed payload asks for nothing.
+template <class T>
+T payload_of(const own_entry& entry) {
+  return codec::decode<T>(entry.payload).value_or(T());
+}
+
+// -- tasks --
+
+// Types are those of the wrappers.
+struct wanted_tasks {
+  std::map<type_hash, uint64_t> wanted;  // at most so many of each type
+  std::set<uint64_t> running = {};       // by their ids in the agenda
+  std::set<type_hash> failing = {};      // of which the courier wants to know whether any is due
+  friend auto inspect(auto& f, wanted_tasks& p) { return f(p.wanted, p.running, p.failing); }
+};
+
+struct due_task {
+  uint64_t agenda_id = 0, failed_attempts = 0;
+  std::string entry;
+  friend auto inspect(auto& f, due_task& t) { return f(t.agenda_id, t.failed_attempts, t.entry); }
+};
+
+struct task_batch {
+  std::vector<due_task> due = {};
+  std::set<type_hash> idle = {};  // those of wanted_tasks::failing of which none is due
+  friend auto inspect(auto& f, task_batch& b) { return f(b.due, b.idle); }
+};
+
+// How one attempt has ended.
+struct task_report {
+  uint64_t agenda_id = 0, failed_attempts = 0;  // as in due_task
+  std::string result;  // a value or an error; empty for a value that is too large
+  uint64_t backoff_ms = 0;
+  bool is_last = false;
+  friend auto inspect(auto& f, task_report& r) {
+    return f(r.agenda_id, r.failed_attempts, r.result, r.backoff_ms, r.is_last);
+  }
+};
+
+struct task_reports {
+  std::vector<task_report> all;
+  std::string result_types = {};  // encoded used_types
+  friend auto inspect(auto& f, task_reports& r) { return f(r.all, r.result_types); }
+};
+
+struct task_receipt {
+  std::set<uint64_t> taken;   // ids in the agenda; the other reports must be sent again
+  std::string obstacle = {};  // why a response cannot be logged yet, as during a rollout
+  friend auto inspect(auto& f, task_receipt& r) { return f(r.taken, r.obstacle); }
+};
+
+struct task_list {
+  static constexpr size_t max_listed = 100;
+  struct task {
+    std::string id, name, key, error;
+    uint64_t failed_attempts = 0;
+    friend auto inspect(auto& f, task& t) {
+      return f(t.id, t.name, t.key, t.error, t.failed_attempts);
+    }
+  };
+
+  uint64_t count = 0;
+  std::vector<task> oldest = {};
+  friend auto inspect(auto& f, task_list& l) { return f(l.count, l.oldest); }
+};
+
+// -- the feed --
+
+// How far a reader is in one shard. Programs store it in their cursors.
+struct feed_position {
+  uint64_t founding = 0;
+  uint64_t after = 0;     // the number of the last change that it has got
+  uint64_t began_at = 0;  // the last change before it began; it needs no erasure up to there
+  friend auto inspect(auto& f, feed_position& p) { return f(p.founding, p.after, p.began_at); }
+};
+
+struct change_query {
+  type_hash type = 0;
+  std::optional<feed_position> from;  // none: the beginning
+  friend auto inspect(auto& f, change_query& q) { return f(q.type, q.from); }
+};
+
+struct change_page {
+  std::optional<feed_position> next;  // none: the reader must begin again
+  std::vector<std::pair<std::string, std::optional<std::string>>> states = {};  // with their keys
+  std::string schema = {};
+  bool has_more = false;
+  friend auto inspect(auto& f, change_page& p) { return f(p.next, p.states, p.schema, p.has_more); }
+};
+
+// -- export and import --
+
+inline constexpr size_t max_entity_line_bytes = 16 << 20;
+
+struct shard_summary {
+  std::map<std::string, uint64_t> counts;  // of the entities, by the names of their types
+  uint64_t changes = 0;                    // grows with each changed state and each new effect
+  uint64_t calls = 0, responses = 0;       // that are pending; no export has them
+  bool is_frozen = false;
+  friend auto inspect(auto& f, shard_summary& s) {
+    return f(s.counts, s.changes, s.calls, s.responses, s.is_frozen);
+  }
+};
+
+struct export_query {
+  std::string type, after;
+  bool has_only_keys = false;
+  friend auto inspect(auto& f, export_query& q) { return f(q.type, q.after, q.has_only_keys); }
+};
+
+struct exported_page {
+  std::string lines, last_key;  // both are empty at the end
+  friend auto inspect(auto& f, exported_page& p) { return f(p.lines, p.last_key); }
+};
+
+struct import_result {
+  uint64_t taken = 0;                    // lines; the rest must be sent again
+  uint64_t existing = 0;                 // entities among them that were there
+  std::vector<uint64_t> differing = {};  // the positions of those that are unlike their lines
+  std::string error = {};                // of the next line
+  friend auto inspect(auto& f, import_result& r) {
+    return f(r.taken, r.existing, r.differing, r.error);
+  }
+};
+
+}  // namespace troupe::entity_detail

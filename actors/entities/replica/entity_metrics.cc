@@ -1,0 +1,120 @@
+#include "actors/entities/replica/entity_metrics.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
+#include "actors/replicated/json/json.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+// "pay", "timer/expire" or "response/task/charge", from the log name of a wrapper.
+std::string label_of_message(absl::string_view name, const std::string& type) {
+  const bool is_response =
+      absl::ConsumePrefix(&name, "troupe::response<") && absl::ConsumeSuffix(&name, ">");
+  return absl::StrCat(is_response ? "response/" : "", absl::StripPrefix(name, type + "/"));
+}
+
+}  // namespace
+
+entity_metrics::entity_metrics(const shard_program& program) {
+  for (const auto id : program.type_ids()) types_[id].name = program.at(id).name;
+  const auto add = [&](type_hash id, type_hash entity) {
+    auto& counted = messages_[{id, entity}];
+    counted.type = program.at(entity).name;
+    counted.name = label_of_message(program.name_of(id), counted.type);
+    counted.is_request = program.description().types.is_read.contains(id);
+  };
+  for (const auto& [id, m] : program.messages()) {
+    if (m.task != 0) add(id, m.entity);
+    for (const auto& [entity, handler] : m.handlers) add(id, entity);
+  }
+}
+
+void entity_metrics::timings::add(duration time, bool is_error) {
+  const uint64_t ns = std::max(time, duration()).count();
+  const std::lock_guard lock(mutex);
+  times.add(ns);
+  if (is_error) ++errors;
+  if (ns > longest_ns) longest_ns = ns;
+}
+
+void entity_metrics::count_handler(type_hash message, type_hash entity, duration time,
+                                   bool is_error) {
+  messages_.at({message, entity}).handler.add(time, is_error);
+}
+
+void entity_metrics::count_request(type_hash message, duration latency, bool is_error) {
+  if (const auto found = messages_.lower_bound({message, 0});
+      found != messages_.end() && found->first.first == message)
+    found->second.requests.add(latency, is_error);
+}
+
+void entity_metrics::replace_usage(type_hash type, const type_usage& before,
+                                   const type_usage& now) {
+  if (now == before) return;
+  auto& sum = types_.at(type);
+  sum.count += now.count - before.count;
+  sum.bytes += now.bytes - before.bytes;
+  sum.tasks += now.tasks - before.tasks;
+}
+
+void entity_metrics::add_to(exposition& to) const {
+  const auto each_type = [&](std::atomic<int64_t> of_type::*field) {
+    for (const auto& [id, t] : types_) to.add(static_cast<uint64_t>(t.*field), {{"type", t.name}});
+  };
+  to.gauge("troupe_entities", "Stored entities in the replicas on this host.");
+  each_type(&of_type::count);
+  to.gauge("troupe_entity_bytes", "Memory of their keys, states and feed.");
+  each_type(&of_type::bytes);
+  to.gauge("troupe_entity_tasks", "Their tasks that have had no response yet.");
+  each_type(&of_type::tasks);
+  to.histogram("troupe_entity_request_seconds",
+               "Latency of the requests through this host's handles and API port.");
+  for (const auto& [id, m] : messages_)
+    if (m.is_request) to.add_seconds(m.requests.times, {{"type", m.type}, {"message", m.name}});
+  to.counter("troupe_entity_request_errors_total", "Those of them that got an error.");
+  for (const auto& [id, m] : messages_)
+    if (m.is_request) to.add(m.requests.errors.load(), {{"type", m.type}, {"message", m.name}});
+  to.histogram("troupe_entity_handler_seconds",
+               "Run times of the handlers, and of the attempts of tasks, on this host.");
+  for (const auto& [id, m] : messages_)
+    to.add_seconds(m.handler.times, {{"type", m.type}, {"message", m.name}});
+  to.counter("troupe_entity_handler_errors_total", "Those runs that have failed.");
+  for (const auto& [id, m] : messages_)
+    to.add(m.handler.errors.load(), {{"type", m.type}, {"message", m.name}});
+}
+
+std::string entity_metrics::timings::json() const {
+  const auto [bounds, counts, sum] = times.read();
+  const auto count = std::accumulate(counts.begin(), counts.end(), uint64_t{0});
+  uint64_t p99 = longest_ns, below = 0;
+  for (size_t i = 0; i < bounds.size(); ++i) {
+    below += counts[i];
+    if (100 * below >= 99 * count) p99 = std::min(p99, bounds[i]);
+  }
+  return absl::StrCat(R"({"count":)", count, R"(,"errors":)", errors.load(), R"(,"mean_ns":)",
+                      sum / std::max<uint64_t>(count, 1), R"(,"p99_ns":)", p99, R"(,"longest_ns":)",
+                      longest_ns.load(), "}");
+}
+
+std::string entity_metrics::json() const {
+  using codec::json_of_text;
+  std::set<std::string> types, messages;
+  for (const auto& [id, t] : types_)
+    types.insert(absl::StrCat(R"({"type":)", json_of_text(t.name), R"(,"count":)", t.count.load(),
+                              R"(,"bytes":)", t.bytes.load(), R"(,"tasks":)", t.tasks.load(), "}"));
+  for (const auto& [id, m] : messages_)
+    messages.insert(absl::StrCat(R"({"type":)", json_of_text(m.type), R"(,"message":)",
+                                 json_of_text(m.name), R"(,"requests":)", m.requests.json(),
+                                 R"(,"handler":)", m.handler.json(), "}"));
+  const auto now = std::chrono::steady_clock::now().time_since_epoch();
+  return absl::StrCat(R"({"at_ms":)", now / std::chrono::milliseconds(1), R"(,"types":[)",
+                      absl::StrJoin(types, ","), R"(],"messages":[)", absl::StrJoin(messages, ","),
+                      "]}");
+}
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,59 @@
+// What the shards and fronts of one host count for each type and message. No key appears in it.
+// Thread safe.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "actors/entities/program/shard_program.h"
+#include "actors/prometheus/exposition.h"
+#include "actors/protocol/board/measurements.h"
+
+namespace troupe::entity_detail {
+
+struct type_usage {
+  int64_t count = 0, bytes = 0, tasks = 0;
+  bool operator==(const type_usage&) const = default;
+};
+
+class entity_metrics {
+ public:
+  explicit entity_metrics(const shard_program& program);
+
+  // The attempts of a task count as the runs of a handler.
+  void count_handler(type_hash message, type_hash entity, duration time, bool is_error);
+  // Ignores a message that is not of the program.
+  void count_request(type_hash message, duration latency, bool is_error);
+  // The usage of one replica has changed.
+  void replace_usage(type_hash type, const type_usage& before, const type_usage& now);
+
+  void add_to(exposition& to) const;
+  std::string json() const;
+
+ private:
+  struct timings {
+    void add(duration time, bool is_error);
+    std::string json() const;
+
+    std::mutex mutex;  // among the writers
+    histogram times{time_bounds};
+    std::atomic<uint64_t> errors = 0, longest_ns = 0;
+  };
+  struct of_message {
+    std::string type, name;
+    bool is_request = false;
+    timings handler, requests;
+  };
+  struct of_type {
+    std::string name;
+    std::atomic<int64_t> count = 0, bytes = 0, tasks = 0;
+  };
+
+  // Neither map changes after the constructor.
+  std::map<std::pair<type_hash, type_hash>, of_message> messages_;  // by message and entity
+  std::map<type_hash, of_type> types_;
+};
+
+}  // namespace troupe::entity_detail

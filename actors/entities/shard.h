@@ -1,0 +1,224 @@
+// Derives the shard_program of the entities `Es`. Each program compiles these templates, so they
+// only decode, call a handler, and encode.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <stdexcept>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "../replicated/typed_state.h"
+#include "entity_check.h"
+#include "entity_effects.h"
+#include "handle/changes.h"
+#include "replica/agenda_index.h"
+
+namespace troupe::entity_detail {
+
+// -- states --
+
+template <class E>
+std::string encode_state(const E& state) {
+  std::string bytes;
+  static_cast<void>(codec::writer(bytes, codec::writer::style::sorted)(state));
+  return bytes;
+}
+
+template <class E>
+E decode_state(std::string_view bytes) {
+  E state{};
+  codec::reader from(bytes, codec::max_state_depth);
+  if (!from.get_all(state)) throw std::runtime_error("the state of the entity cannot be loaded");
+  return state;
+}
+
+template <class E>
+[[gnu::cold]] entity_type describe_entity() {
+  entity_type t{log_name_of<E>()};
+  if constexpr (requires { E::versions; }) {
+    t.versions = E::versions;
+    t.has_own_versions = true;
+  }
+  if constexpr (has_feed<E>) {
+    static_assert(E::feed_retention >= std::chrono::seconds(1),
+                  "feed_retention is at least a second");
+    t.feed_retention_ms = timer_delay::of(E::feed_retention).ms;
+  }
+  t.new_state = []() -> const std::string& {
+    static const auto bytes = encode_state(E{});
+    return bytes;
+  };
+  t.is_loadable = [](std::string_view bytes) {
+    E state{};
+    return codec::reader(bytes, codec::max_state_depth / 2).get_all(state);
+  };
+  if constexpr (requires(E & state, uint64_t to) { state.migrate(to); })
+    t.migrate = [](std::string_view bytes, uint64_t to) {
+      auto state = decode_state<E>(bytes);
+      state.migrate(to);
+      return encode_state(state);
+    };
+  t.take_state = [](codec::reader& from) {
+    E state{};
+    static_cast<void>(from(state));
+    return encode_state(state);
+  };
+  t.put_state = [](std::string_view bytes, codec::writer& into) {
+    static_cast<void>(into(decode_state<E>(bytes)));
+  };
+  return t;
+}
+
+template <class E>
+const std::string& name_of_entity() {
+  static const auto name = log_name_of<E>();
+  return name;
+}
+
+// The agreed types describe the states of all entities by this struct. Each type is a named field,
+// so a program may append one, and a changed order is refused.
+template <class... Es>
+struct shard_layout {
+  agenda_index index;
+  std::tuple<std::map<std::string, Es>...> tables;
+
+  friend auto inspect(auto& f, shard_layout& s) {
+    return f(s.index,
+             f.field(name_of_entity<Es>(), std::get<std::map<std::string, Es>>(s.tables))...);
+  }
+};
+
+// -- handlers --
+
+template <class E, bool IsEvent, class M>
+auto call_handler(E& state, const M& m, entity_write& w) {
+  if constexpr (reads_with_context<E, M>) {
+    return with_context<E, M>{state, entity_context(w)}.on(m);
+  } else {
+    entity_effects<E> fx(w);
+    return handler_of<E, M, IsEvent>::call(state, m, &fx);
+  }
+}
+
+// Nobody gets the value that the handler of an event returns, so its type need not be storable.
+template <class E, bool IsEvent, class M>
+void handle(const M& m, entity_write& w) {
+  using chosen = handler_of<E, M, IsEvent>;
+  const auto& stored = w.state();
+  E state = stored ? decode_state<E>(*stored) : E{};
+  w.result().assign(1, value_follows);
+  if constexpr (!std::is_same_v<typename chosen::returned, typename chosen::value>) {
+    const auto result = call_handler<E, IsEvent>(state, m, w);
+    if (!result) return w.fail(result.error());
+    if constexpr (!IsEvent && !std::is_void_v<typename chosen::value>)
+      codec::append(w.result(), *result);
+  } else if constexpr (IsEvent || std::is_void_v<typename chosen::value>) {
+    static_cast<void>(call_handler<E, IsEvent>(state, m, w));
+  } else {
+    codec::append(w.result(), call_handler<E, IsEvent>(state, m, w));
+  }
+  if constexpr (IsEvent || !chosen::is_read) w.finish(encode_state(state));
+}
+
+template <class... Es>
+class shard {
+ public:
+  static constexpr size_t count = std::max({shard_count<Es>()...});
+  static_assert(((shard_count<Es>() == count) && ...), "all entities need the same shard_count");
+
+  static const shard_program& program() {
+    static const auto& made = make();
+    return made;
+  }
+
+ private:
+  using kind = entity_message::kind;
+
+  [[gnu::cold]] static const shard_program& make() {
+    auto& p = shard_program::make(count, described_type::of<shard_layout<Es...>>());
+    p.builder().fields().idempotency_window = std::max({idempotency_window_of<Es>()...});
+    (add_entity<Es>(p, typename Es::messages(), timers_of<Es>(), tasks_of<Es>()), ...);
+    return p;
+  }
+
+  template <class E, class... Requests, class... Timers, class... Tasks>
+  static void add_entity(shard_program& p, types<Requests...> /*requests*/,
+                         types<Timers...> /*timers*/, types<Tasks...> /*tasks*/) {
+    mistakes::check_entity<E, Es...>(mistakes::handled_by<E>(types<Requests...>()));
+    (mistakes::check_event<E, Timers>(), ...);
+    p.add_type(describe_entity<E>());
+    add_wrapper<E, list_entities, listing_of<E>, entity_keys>(p, kind::listing);
+    p.builder().add_client_message(log_name_of<listing_of<E>>());
+    (add_request<E, Requests>(p), ...);
+    (add_task<E, Tasks>(p), ...);
+    (add_wrapper<E, Timers, timer_of<E, Timers>>(p, kind::timer), ...);
+    (p.add_handler(id_of<timer_of<E, Timers>>(), id_of<E>(), {run<E, timer_of<E, Timers>, true>}),
+     ...);
+  }
+
+  // Any request may be a call, so each has a response.
+  template <class E, class M>
+  static void add_request(shard_program& p) {
+    using request = request_to<E, M>;
+    using result = typename handler_of<E, M>::stored_value;
+    add_wrapper<E, M, request, result>(p, handler_of<E, M>::is_read ? kind::read : kind::write);
+    p.builder().add_client_message(log_name_of<request>());
+    p.builder().add_if_public<E, M, request>();
+    p.add_handler(id_of<request>(), id_of<E>(), {run<E, request, false>});
+    add_response<E, M, request, result, Es...>(p);
+  }
+
+  template <class E, class T>
+  static void add_task(shard_program& p) {
+    using result = typename task_result<T>::type;
+    add_wrapper<E, T, task_of<E, T>, result>(p, kind::task).task = id_of<T>();
+    add_response<E, T, task_of<E, T>, result, E>(p);
+  }
+
+  template <class E, class M, class Request, class Result, class... Callers>
+  static void add_response(shard_program& p) {
+    using wrapper = response<Request, Result>;
+    p.builder().add_call(response_maker<Request, Result>::describe());
+    add_wrapper<E, M, wrapper>(p, kind::response).error_in = [](std::string_view body) {
+      const auto r = codec::decode_stored<wrapper>(body);
+      return r && !r->is_result_lost ? r->error : std::string();
+    };
+    (add_response_handler<Callers, wrapper, response<M, Result>>(p), ...);
+  }
+
+  template <class E, class M, class Wrapper, class Result = std::monostate>
+  static entity_message& add_wrapper(shard_program& p, kind what) {
+    p.builder().add_handled(
+        described_type::of<Wrapper>(), codec::description_of<Result>(),
+        [](std::string_view body) { return codec::decode_stored<Wrapper>(body).has_value(); });
+    if (decltype(retired_of<E>())::template has<M>) p.builder().add_retired(id_of<Wrapper>());
+    return p.add_message(id_of<Wrapper>(), what, id_of<E>());
+  }
+
+  template <class Caller, class Wrapper, class Response>
+  static void add_response_handler([[maybe_unused]] shard_program& p) {
+    constexpr bool is_listed = decltype(responses_of<Caller>())::template has<Response>;
+    if constexpr (is_listed || overloads::own<Caller, Response, entity_effects<Caller>>) {
+      mistakes::check_event<Caller, Response>();
+      const auto respond = [](std::string_view body, entity_write& w) {
+        const auto r = codec::decode_stored<Wrapper>(body);
+        if (r)
+          handle<Caller, true>(
+              Response{r->id, r->request.message, r->result, r->error, r->is_result_lost}, w);
+        return r.has_value();
+      };
+      p.add_handler(id_of<Wrapper>(), id_of<Caller>(), {respond, is_listed});
+    }
+  }
+
+  template <class E, class Wrapper, bool IsEvent>
+  static bool run(std::string_view body, entity_write& w) {
+    const auto wrapper = codec::decode_stored<Wrapper>(body);
+    if (wrapper) handle<E, IsEvent>(wrapper->message, w);
+    return wrapper.has_value();
+  }
+};
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,25 @@
+#include "actors/replicated/handler.h"
+
+#include "actors/protocol/recorder/machine_activity.h"
+#include "caf/sec.hpp"
+
+namespace troupe {
+
+caf::message response_of_error(const request_result& r) {
+  return caf::make_message(r.code != raft_errc::none ? make_error(r.code)
+                                                     : error_in(*r.results.begin()));
+}
+
+caf::error error_of_exception() {
+  std::string what = "an exception that is no std::exception";
+  try {
+    throw;
+  } catch (const std::exception& e) {
+    what = e.what();
+  } catch (...) {  // NOLINT(bugprone-empty-catch): it has no text of its own
+  }
+  machine_activity::log_exception(what);
+  return make_error(caf::sec::runtime_error, what);
+}
+
+}  // namespace troupe

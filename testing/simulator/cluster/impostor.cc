@@ -18,6 +18,9 @@ struct open_directory {
   std::unique_ptr<storage::snapshot_store> snapshots;
 };
 
+// The impostor's ledger has no guest, so its replay cannot give the results that the copy recorded.
+void accept_any_replay(node_config& config) { config.accept_replay = log_index(UINT64_MAX); }
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<impostor>> impostor::start(cluster& c, const options& o) {
@@ -41,6 +44,7 @@ absl::Status impostor::start_as_node(cluster& c, const options& o, const endpoin
   node.snapshots = {dir, dir->snapshots.get()};
   node.machine = machine_;
   node.genesis = o.genesis;
+  accept_any_replay(node);
   TROUPE_TRY_LET(handle_, start_node(c.system(), std::move(node)));
   c.net().join_as_impostor(at, handle_->server());
   return absl::OkStatus();
@@ -49,6 +53,7 @@ absl::Status impostor::start_as_node(cluster& c, const options& o, const endpoin
 absl::Status impostor::start_as_host(cluster& c, const options& o, const endpoint& at) {
   auto& original = c.host_at(o.id);
   auto host = original.host_options_at(at);
+  accept_any_replay(host);
   c.keep_disk(o.files);
   TROUPE_TRY_LET(host.storage, storage::open_groups(*o.files, original.storage_options()));
   const auto on_start = [weak = std::weak_ptr(self_)](const std::string&, const raft& replica) {

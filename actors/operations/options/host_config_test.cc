@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/member_options.h"
+#include "actors/member.h"
 #include "actors/runtime/compat/actor.h"
 #include "actors/runtime/compat/system.h"
 #include "actors/runtime/loop_broker.h"
@@ -37,6 +37,15 @@ TEST(host_config_test, a_setting_of_the_user_wins) {
   EXPECT_FALSE(is_tuned(with_policy, "scheduler.policy=sharing"));
   EXPECT_TRUE(is_tuned(with_throughput, "scheduler.max-throughput=7"));
   EXPECT_EQ(number_in(with_throughput, "scheduler.max-throughput"), 7U);
+}
+
+TEST(host_config_test, a_scheduler_that_would_run_no_actor_is_refused) {
+  for (const auto* name : {"scheduler.max-threads", "scheduler.max-throughput"}) {
+    host_config config;
+    caf::actor_system system(config);
+    put(config.content, compat::setting(name), 0);
+    EXPECT_EQ(check_prepared(system).message(), compat::setting(name) + ": must be above 0");
+  }
 }
 
 TEST(host_config_test, a_config_of_the_program_itself_is_not_touched) {

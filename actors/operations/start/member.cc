@@ -133,6 +133,10 @@ absl::StatusOr<std::shared_ptr<storage::log_storage>> open_log(const node_option
 }  // namespace
 
 absl::Status check_prepared(caf::actor_system& system) {
+  // CAF takes these values, and then crashes or runs no actor.
+  for (const auto* name : {"scheduler.max-threads", "scheduler.max-throughput"})
+    if (get_or(system.config(), compat::setting(name), size_t{1}) == 0)
+      return absl::InvalidArgumentError(absl::StrCat(compat::setting(name), ": must be above 0"));
   if (system.has_middleman() && compat::is_prepared(system)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "the actor system's config needs troupe::prepare_remote, or troupe::host_config as its base");

@@ -13,7 +13,7 @@ namespace troupe::sim::till {
 
 struct sale {
   uint64_t token = 0;
-  friend auto inspect(auto& f, sale& m) { return f(m.token); }
+  friend auto inspect(auto& f, sale& m) { return fields(f, m.token); }
 };
 
 // Every answer that any node has computed, by token.
@@ -27,7 +27,7 @@ struct with_fee {
   int64_t cents = 0;
 
   int64_t on(const sale& m) { return *computed[m.token].insert((cents += 5) - Fee).first; }
-  friend auto inspect(auto& f, with_fee& t) { return f(t.cents); }
+  friend auto inspect(auto& f, with_fee& t) { return fields(f, t.cents); }
 };
 
 }  // namespace troupe::sim::till

@@ -80,21 +80,17 @@ class entity_world {
   void advance(std::chrono::duration<Rep, Period> by) {
     shard_.advance_to(now() + timer_delay::of(by).ms);
   }
-  // Calls `work(id, task)` for the pending tasks of this type, and returns their number. It returns
-  // nothing, the task's result, or a caf::expected of that, whose error counts as the last
-  // attempt's.
+  // Gives the pending tasks of this type to `work`, and returns their number. That is a function as
+  // for serve_tasks, or one of `(id, task)`. Its error counts as the last attempt's.
   template <class T, class Work>
   size_t run_tasks(Work work) {
     return shard_.run_tasks(id_of<T>(), [&](const std::string& id, std::string_view bytes) {
-      const auto task = codec::decode_stored<T>(bytes).value();
-      if constexpr (std::is_void_v<decltype(work(id, task))>) {
-        static_assert(std::same_as<typename entity_detail::task_result<T>::type, std::monostate>,
-                      "return the task's result");
-        work(id, task);
-        return std::string{value_follows};
+      if constexpr (std::invocable<Work&, const std::string&, const T&>) {
+        const auto task = codec::decode_stored<T>(bytes).value();
+        return entity_detail::result_of_work<T>([&] { return work(id, task); });
       } else {
-        const caf::expected<typename entity_detail::task_result<T>::type> result = work(id, task);
-        return result ? result_with(*result) : error_result(result.error());
+        const std::atomic<bool> should_stop = false;
+        return entity_detail::call_task_function<T>(std::ref(work), bytes, {id, 1, should_stop});
       }
     });
   }

@@ -6,13 +6,17 @@
 #include "absl/strings/str_cat.h"
 #include "actors/entities/handle/key_router.h"
 #include "actors/entities/hosted_shard.h"
-#include "actors/entities/outside/task_courier.h"
+#include "actors/entities/tasks/task_courier.h"
+#include "actors/entities/tasks/task_runner.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/kind_monitor.h"
+#include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/connect.h"
 #include "actors/runtime/compat/errors.h"
+#include "actors/runtime/compat/system.h"
 #include "actors/tasks.h"
+#include "caf/send.hpp"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
@@ -31,7 +35,6 @@ struct hosted_entities final : kind_monitor, shard_accounting {
   std::string json() const override { return metrics.json(); }
 
   const shard_program& program;
-  const std::shared_ptr<task_workers> workers = std::make_shared<task_workers>();
 };
 
 absl::Status check_options(const task_options& o) {
@@ -43,6 +46,10 @@ absl::Status check_options(const task_options& o) {
         "first_backoff: must be above 0, and at most longest_backoff");
   if (o.max_running == 0 || o.max_running > max_running)
     return absl::InvalidArgumentError(absl::StrCat("max_running: must be from 1 to ", max_running));
+  if (o.threads == 0 || o.threads > max_running)
+    return absl::InvalidArgumentError(absl::StrCat("threads: must be from 1 to ", max_running));
+  if (o.stop_timeout < duration())
+    return absl::InvalidArgumentError("stop_timeout: must not be negative");
   return absl::OkStatus();
 }
 
@@ -90,7 +97,7 @@ group_kind kind_of(const actor_description& shard) {
                                                            const raft& node) {
     shared->memory.watch(group, node);
     start_couriers(group, node);
-    attach_task_courier(node, shared->program, shared->workers, {shared, &shared->metrics});
+    attach_task_courier(node, shared->program, {shared, &shared->metrics});
   };
   kind.add_to_api = std::bind_front(add_entities_to_api, std::cref(shard));
   return kind;
@@ -98,16 +105,16 @@ group_kind kind_of(const actor_description& shard) {
 
 absl::Status add_worker(const group_host& host, task_worker worker) {
   TROUPE_TRY(check_options(worker.options));
-  if (!worker.actor) return absl::InvalidArgumentError("the worker is no actor");
+  if (!worker.actor && !worker.function)
+    return absl::InvalidArgumentError("the worker is no actor");
+  if (worker.function && !compat::has_threads(host.system()))
+    return absl::InvalidArgumentError("a function needs an actor system with threads");
   const auto shared = std::dynamic_pointer_cast<hosted_entities>(host_vitals::entities_of(host));
   const auto is_task = [&](const auto& m) { return m.second.task == worker.type; };
   if (!shared || std::ranges::none_of(shared->program.messages(), is_task))
     return absl::InvalidArgumentError("no entity of this host lists the type in `tasks`");
-  if (!shared->workers->add(std::move(worker))) return absl::OkStatus();
-  // Otherwise the actor system would wait for the worker for ever.
-  caf::actor_cast<caf::actor>(host.server())->attach_functor([workers = shared->workers] {
-    workers->clear();
-  });
+  if (const auto runner = task_runner_of(host.system(), host_vitals::workers_of(host)))
+    caf::anon_send(runner, serve_worker{std::make_shared<const task_worker>(std::move(worker))});
   return absl::OkStatus();
 }
 

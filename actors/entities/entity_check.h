@@ -22,7 +22,9 @@ concept responds_with = Target::messages::template has<M>&& std::same_as<
 // A response needs no list. Its target may be missing from `Es`, as in a test of one entity.
 template <class E, class M, class... Es>
 void check_entity_handler() {
-  if constexpr (!codec::is_a<M, response>)
+  if constexpr (requires { requires std::same_as<M, response<typename M::response_to, void>>; })
+    return;  // it is refused already
+  else if constexpr (!codec::is_a<M, response>)
     check_handler<E, M, decltype(typename E::messages() + timers_of<E>()), entity_effects<E>,
                   const entity_context>();
   else if constexpr (decltype(tasks_of<E>())::template has<typename M::response_to>)

@@ -88,8 +88,11 @@ class entity_effects {
     const bool is_valid = is_readable<timer>(entry);
     return write_.add_timer(timer_delay::of(delay), std::move(entry), is_valid);
   }
-  // Returns false unless this entity has such a timer.
-  bool cancel(uint64_t timer) { return write_.cancel_timer(timer); }
+  // Cancels a timer or a task. Returns false unless this entity has such a pending one. A task gets
+  // no further attempt, and its response says whether it may have run.
+  bool cancel(uint64_t id) { return write_.cancel(id); }
+  // The same for all tasks that this entity has run so far. Returns their number.
+  size_t cancel_tasks() { return write_.cancel_tasks(); }
 
   // The entity `to` of the type `Target` handles the request exactly once, after the earlier ones
   // from this entity. If this entity has a handler for `response<M, Result>`, it then gets that,
@@ -116,8 +119,8 @@ class entity_effects {
     return write_.add_task(std::move(entry), is_valid);
   }
 
-  // When the handler returns, the entity's state and all its timers are gone. Its calls and tasks
-  // go on.
+  // When the handler returns, the entity's state and all its timers are gone. Its calls, and the
+  // tasks that it has not cancelled, go on. Their responses are `is_for_earlier_entity`.
   void erase() { write_.erase(); }
 
  private:

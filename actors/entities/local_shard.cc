@@ -5,6 +5,7 @@
 
 #include "actors/command_format.h"
 #include "actors/entities/hosted_shard.h"
+#include "actors/entities/program/attempt_changes.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/types/own_request.h"
@@ -52,11 +53,22 @@ void local_shard::deliver_calls() {
   const auto asked = bytes_of({own_request::pending_calls{}, codec::encode(wanted_calls())});
   for (int i = 0; i < max_passes; ++i) {
     const auto waiting = value_in_result<call_batches>(read(asked)).value_or(call_batches());
-    if (waiting.of_target.empty()) return;
+    if (waiting.of_target.empty() && !respond_to_cancelled()) return;
     for (const auto& [target, batch] : waiting.of_target)
       deliver(target, batch.caller, batch.calls);
   }
   throw std::runtime_error("the calls of the entities do not end");
+}
+
+// A shard responds to them in its next evaluation. Returns whether one may have been waiting.
+bool local_shard::respond_to_cancelled() {
+  const auto count = [this] {
+    const auto asked = bytes_of({for_shard(shard_request::summary)});
+    return value_in_result<shard_summary>(read(asked)).value_or(shard_summary()).responses;
+  };
+  const auto before = count();
+  if (before != 0) write("");
+  return count() < before;
 }
 
 void local_shard::deliver(const std::string& target, uint64_t caller,
@@ -79,14 +91,22 @@ size_t local_shard::run_tasks(type_hash task, const worker& work) {
                        read(bytes_of({for_shard(shard_request::due_tasks), codec::encode(asked)})))
                        .value_or(task_batch())
                        .due;
+  size_t count = 0;
   for (const auto& t : due) {
+    // The response to an earlier one may have cancelled it.
+    const attempt_changes begin{{{t.agenda_id, t.failed_attempts}}};
+    const auto receipt =
+        write(bytes_of({for_shard(shard_request::task_attempts), codec::encode(begin)}));
+    if (!value_in_result<attempt_receipt>(receipt).value_or(attempt_receipt()).refused.empty())
+      continue;
+    ++count;
     const auto m = program.address(t.entry).value();
     const task_reports report{
         {{t.agenda_id, t.failed_attempts, work(m.from.key, m.wrapped()), 0, true}}};
     write(bytes_of({for_shard(shard_request::task_results), codec::encode(report)}));
     deliver_calls();
   }
-  return due.size();
+  return count;
 }
 
 void local_shard::advance_to(log_time end) {

@@ -30,6 +30,7 @@ class local_shard {
   size_t run_tasks(type_hash task, const worker& work);
 
  private:
+  bool respond_to_cancelled();
   void deliver(const std::string& target, uint64_t caller, const numbered_entries& calls);
 
   const actor_description& program_;

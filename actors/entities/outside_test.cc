@@ -85,7 +85,7 @@ class outside_test : public outcomes_test {
 TEST_F(outside_test, a_task_has_one_response_and_outlives_its_entity_but_not_a_failed_write) {
   tell("a", {.to = {"x"}, .refuses = true});
   tell("a", {.to = {"y"}});
-  EXPECT_EQ(tell("a", {.cancel = 1, .erases = true}), "0");
+  EXPECT_EQ(tell("a", {.erases = true}), "0");
   EXPECT_FALSE(leader_->due());
   ASSERT_EQ(restart<clerk>(leader_), absl::OkStatus());
   const auto found = due();

@@ -31,10 +31,11 @@ struct plan {
   uint64_t padding = 0;
   bool erases = false, refuses = false;
   int64_t throws_below = 0;
+  bool cancels_tasks = false;
 
   friend auto inspect(auto& f, plan& p) {
     return TROUPE_FIELDS(f, p.add, p.cancel, p.delay_ms, p.later, p.to, p.pay, p.next, p.then,
-                         p.padding, p.erases, p.refuses, p.throws_below);
+                         p.padding, p.erases, p.refuses, p.throws_below, p.cancels_tasks);
   }
 };
 
@@ -112,6 +113,7 @@ struct clerk {
     uint64_t result = fx.cancel(p.cancel) ? 1 : 0;
     for (const auto& t : p.later) result = fx.after(std::chrono::milliseconds(p.delay_ms), t);
     for (const auto& to : p.to) fx.run(mail{to});
+    if (p.cancels_tasks) fx.cancel_tasks();
     if (p.erases) fx.erase();
     if (p.refuses) throw std::runtime_error("refused");
     return static_cast<int64_t>(result);

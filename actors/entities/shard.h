@@ -205,8 +205,9 @@ class shard {
       const auto respond = [](std::string_view body, entity_write& w) {
         const auto r = codec::decode_stored<Wrapper>(body);
         if (r)
-          handle<Caller, true>(
-              Response{r->id, r->request.message, r->result, r->error, r->is_result_lost}, w);
+          handle<Caller, true>(Response{r->id, r->request.message, r->result, r->error,
+                                        r->is_result_lost, w.is_of_earlier_entity(r->id)},
+                               w);
         return r.has_value();
       };
       p.add_handler(id_of<Wrapper>(), id_of<Caller>(), {respond, is_listed});

@@ -45,6 +45,7 @@ struct group_host::shared : planning::host_parts {
   std::weak_ptr<storage::group_storage> storage;
   std::optional<exit_failure> failure;  // of the root
   shutdown_hook before_shutdown;
+  std::shared_ptr<worker_board> workers;
 };
 
 // -- the start ------------------------------------------------------------------------------------
@@ -180,13 +181,15 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   const auto host = context_for(system, o);
   auto p = parts_for(system, o, record);
   p->context = host;
+  p->workers = host->workers;
   p->judge = std::make_shared<monitoring::replica_judge>(o.id, p->config, host, p->links);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
   const auto journal =
       spawn_at<journal_writer>(system, for_journal(system, *host), {o.storage, checkpoints});
   if (o.storage->defers_syncs()) host->journal = journal;
   const auto version = std::make_shared<std::atomic<uint64_t>>();
-  const pulses::options own{o.id, o.address, std::mt19937_64(~o.seed)() | 1, p->links, version};
+  const pulses::options own{o.id,     o.address, std::mt19937_64(~o.seed)() | 1,
+                            p->links, version,   host->workers};
   host->coordinator = spawn_at<coordinator>(
       system, {}, {own, host, o.storage, journal, p->config, o.balance_leaders});
   p->replicas = std::make_shared<replica_set>(
@@ -207,6 +210,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   lifetime::escalate(caf::actor_cast<caf::actor>(host->coordinator), root.address());
   lifetime::escalate(caf::actor_cast<caf::actor>(checkpoints), root.address());
   lifetime::stop_at_exit(root);
+  root->attach_functor([workers = host->workers] { workers->close(); });
   p->root = root.address();
   p->exits =
       exits({root, caf::actor_cast<caf::actor>(host->coordinator),
@@ -275,7 +279,8 @@ host_vitals host_vitals::of(const group_host& host) {
   if (!context) return {.is_stopping = true};
   return {.is_stopping = context->stopping,
           .next_pulse = context->next_pulse,
-          .disk_hangs = context->disk_hangs};
+          .disk_hangs = context->disk_hangs,
+          .worker_failure = context->workers->own().failure};
 }
 
 std::optional<proto::Announcement> host_vitals::announcement_of(const group_host& host) {
@@ -299,6 +304,10 @@ std::shared_ptr<kind_monitor> host_vitals::entities_of(const group_host& host) {
   for (const auto& kind : host.p_->replicas->kinds())
     if (kind.monitor) return kind.monitor;
   return nullptr;
+}
+
+std::shared_ptr<worker_board> host_vitals::workers_of(const group_host& host) {
+  return host.p_->workers;
 }
 
 shutdown_hook& host_vitals::shutdown_hook_of(const group_host& host) {
@@ -380,6 +389,7 @@ bool group_host::shutdown(duration patience) {
   const auto until = std::chrono::steady_clock::now() + bounded(patience);
   const auto left = [&] { return until - std::chrono::steady_clock::now(); };
   if (const auto host = p_->context.lock()) host->stopping = true;
+  const auto tasks_ended = p_->workers->drain(left() / 2);
   p_->before_shutdown.run(left() / 8);
   auto replicas = p_->replicas->all();
   std::erase_if(replicas, [](const auto& r) { return !r.node.ok(); });
@@ -392,6 +402,7 @@ bool group_host::shutdown(duration patience) {
       transfers[transfers.size() - 1 - wake_queue::max_waking].wait_for(left() / 2);
   }
   for (const auto& answer : transfers) answer.wait_for(left() / 2);
+  tasks_ended.wait_for(left() * 2 / 3);
   auto nodes = p_->replicas->nodes();
   take_last_snapshots(nodes, left() / 4);
   stop();

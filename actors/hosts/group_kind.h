@@ -15,6 +15,7 @@ namespace troupe {
 class api_port;
 class group_host;
 class kind_monitor;
+class worker_board;
 
 struct group_kind {
   std::string name;
@@ -38,6 +39,7 @@ struct other_groups_of_host {
   // As group_host::servers_of. Null at a plain node.
   std::function<std::vector<peer_actor>(const std::string& group)> servers_of;
   duration request_timeout = default_request_timeout;  // as in group_host_options
+  std::shared_ptr<worker_board> workers = nullptr;
 };
 
 }  // namespace troupe

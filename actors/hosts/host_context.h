@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/hosts/worker_board.h"
 #include "actors/node_config.h"
 #include "actors/protocol/context/admission_queue.h"
 #include "actors/protocol/context/handler_holds.h"
@@ -25,6 +26,7 @@ struct host_context {
   pulse_table pulses;
   admission_queue admission;
   handler_holds holds;
+  const std::shared_ptr<worker_board> workers = std::make_shared<worker_board>();
   std::atomic<bool> stopping = false;  // the host accepts no further leaderships
   // The coordinator writes these two for host_vitals.
   std::atomic<bool> disk_hangs = false;

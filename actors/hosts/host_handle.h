@@ -79,8 +79,8 @@ class group_host {
   // replica answers `not_leader`. The function does not keep the host running.
   std::function<std::vector<peer_actor>()> servers_of(const std::string& group) const;
 
-  // Hands over its leaderships and stops. True when its files are closed; false after `patience`.
-  // It blocks, like raft::shutdown.
+  // Hands over its leaderships, lets running tasks finish, and stops. True when its files are
+  // closed; false after `patience`. It blocks, like raft::shutdown.
   bool shutdown(duration patience = duration::max());
   // Without a handover, and without waiting.
   void stop();

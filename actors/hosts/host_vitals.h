@@ -20,6 +20,7 @@ struct host_vitals {
   static shutdown_hook& shutdown_hook_of(const group_host& host);
   // Null if the host has no kind of entities.
   static std::shared_ptr<kind_monitor> entities_of(const group_host& host);
+  static std::shared_ptr<worker_board> workers_of(const group_host& host);
   // Nothing unless the hosts manage themselves.
   static std::optional<proto::Announcement> announcement_of(const group_host& host);
 
@@ -27,6 +28,7 @@ struct host_vitals {
   std::string failure;  // why it has exited; empty: it was stopped
   instant next_pulse;   // when its coordinator is due again
   bool disk_hangs = false;
+  std::string worker_failure = {};  // as in worker_board::status
 };
 
 }  // namespace troupe

@@ -94,6 +94,7 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   out.set_cluster_map_id(identity_.cluster_map_id());
   out.set_cluster_version(cluster_version_number(cluster_version::newest));
   out.set_takes_leaderships(takes_leaderships);
+  for (const auto type : options_.workers->own().missing) out.add_missing_workers(type);
   out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
   out.set_catalog_version(*options_.catalog_version);
   if (in.run() != options_.run || in.epoch() != epoch_)
@@ -122,6 +123,7 @@ void pulses::send(instant due, duration grace) {
     if (!table_.is_up(id) || due < table_.last(id) + timeout) continue;
     TROUPE_EVENT(warn) << "host " << id << " does not answer";
     table_.note_lost(id);
+    options_.workers->post_other(id, std::nullopt);
     on_.lost(id);
   }
 }
@@ -183,7 +185,12 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
   const bool came = !table_.is_up(from) || reply.run() != host.run;
   if (!is_list_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
   note_round_trip(host, now() - asked);
-  host.takes_leaderships = reply.takes_leaderships();
+  const worker_board::task_types missing(reply.missing_workers().begin(),
+                                         reply.missing_workers().end());
+  options_.workers->post_other(from,
+                               reply.takes_leaderships() ? std::optional(missing) : std::nullopt);
+  // A host that lacks a worker would give the shard back.
+  host.takes_leaderships = reply.takes_leaderships() && missing.empty();
   host.version = wire::proven_version(reply);
   host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
   host.run = reply.run();

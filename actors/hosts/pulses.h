@@ -32,6 +32,7 @@ class pulses {
     uint64_t run = 0;
     std::shared_ptr<host_links> links;
     std::shared_ptr<const std::atomic<uint64_t>> catalog_version;  // of this host
+    std::shared_ptr<worker_board> workers = std::make_shared<worker_board>();
   };
   struct events {
     std::function<void(node_id)> came;  // for the first time, after a loss, or after a restart

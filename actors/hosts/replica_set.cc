@@ -275,7 +275,7 @@ absl::Status replica_set::run(const proto::Group& record, bool joins) {
     if (node.ok())
       node->extension<other_groups_of_host>() = {
           std::bind_front(servers_of_group, options_.router, options_.links),
-          options_.request_timeout};
+          options_.request_timeout, options_.node.replica.host->workers};
     set_node(name, node);
     if (node.ok() && kind_named(record.kind())->on_start)
       kind_named(record.kind())->on_start(name, *node);

@@ -14,6 +14,7 @@
 #include "effects/effects.h"
 #include "types/actor_description.h"
 #include "types/missing_inspect.h"
+#include "types/response.h"
 
 namespace troupe {
 

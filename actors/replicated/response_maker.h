@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "description_builder.h"
-#include "types/struct_options.h"
+#include "types/response.h"
 
 namespace troupe {
 

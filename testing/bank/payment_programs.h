@@ -61,7 +61,12 @@ struct approve {
   friend auto inspect(auto& f, approve& t) { return TROUPE_FIELDS(f, t.to, t.cents, t.nonce); }
 };
 // Lets the simulation compare each response with what the worker has done.
-inline thread_local std::function<void(const approve&, bool has_result)> on_approval;
+using approval = troupe::response<approve, int64_t>;
+inline thread_local std::function<void(const approval&)> on_approval;
+struct stop_waiting {
+  uint64_t task = 0;
+  friend auto inspect(auto& f, stop_waiting& m) { return TROUPE_FIELDS(f, m.task); }
+};
 
 struct balance {
   friend auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
@@ -71,7 +76,7 @@ template <class Credit, class Timer = payment_due<0>>
 struct account {
   static constexpr std::string_view log_name = "account";
   using messages = troupe::types<Credit, pay, balance>;
-  using timers = troupe::types<Timer>;
+  using timers = troupe::types<Timer, stop_waiting>;
   using tasks = troupe::types<approve>;
   using responses = troupe::types<troupe::response<Credit, int64_t>>;
   using effects = troupe::entity_effects<account>;
@@ -93,12 +98,14 @@ struct account {
   int64_t on(const pay& m, effects& fx) {
     const auto paid = 1 + static_cast<int64_t>(rng() % m.cents);
     cents -= paid;
-    if (m.needs_approval)
-      fx.run(approve{m.to, paid, rng()});
-    else if (m.delay_ms > 0)
+    if (m.needs_approval) {
+      const auto task = fx.run(approve{m.to, paid, rng()});
+      if (m.delay_ms > 0) fx.after(std::chrono::milliseconds(rng() % 20), stop_waiting{task});
+    } else if (m.delay_ms > 0) {
       fx.after(std::chrono::milliseconds(rng() % m.delay_ms), Timer{m.to, paid});
-    else
+    } else {
       on(Timer{m.to, paid}, fx);
+    }
     if (m.throws || m.cents % 10 == (has_fees ? 1 : 0))
       throw std::runtime_error(troupe::sim::actor_guests::expected_error);
     return paid;
@@ -112,8 +119,9 @@ struct account {
   void on(const troupe::response<Credit, int64_t>& r) {
     if (!r.result && !r.is_result_lost) cents += r.request.cents;
   }
-  static void on(const troupe::response<approve, int64_t>& r, effects& fx) {
-    if (on_approval) on_approval(r.request, r.result.has_value());
+  static void on(const stop_waiting& m, effects& fx) { fx.cancel(m.task); }
+  static void on(const approval& r, effects& fx) {
+    if (on_approval) on_approval(r);
     on(Timer{r.request.to, r.result.value_or(r.request.cents)}, fx);
   }
   int64_t on(const balance& /*m*/) const { return cents; }

@@ -6,7 +6,10 @@
 #include <string>
 
 #include "actors/entities/hosted_shard.h"
-#include "actors/entities/outside/task_courier.h"
+#include "actors/entities/tasks/task_courier.h"
+#include "actors/entities/tasks/task_runner.h"
+#include "actors/entities/tasks/task_worker.h"
+#include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "testing/bank/deployment.h"
@@ -69,25 +72,41 @@ class payers final : public actor_guests {
               [](const call_later& m) { m.what(); }};
     }));
     const auto max_attempts = where().chance.below(4);
-    payments::on_approval = [=, this](const payments::approve& t, bool has_result) {
-      if (has_result && !approved_.contains(t.nonce)) complain("a task has a result of no worker");
-      if (!has_result && (max_attempts == 0 || attempts_[t.nonce] < max_attempts))
+    payments::on_approval = [=, this](const payments::approval& r) {
+      const auto nonce = r.request.nonce;
+      if (r.result && !approved_.contains(nonce)) complain("a task has a result of no worker");
+      if (!r.may_have_run() && attempts_[nonce] != 0)
+        complain("a cancelled task has run after all");
+      if (!r.may_have_run()) never_run_.insert(nonce);
+      if (!r.result && !r.is_cancelled() && (max_attempts == 0 || attempts_[nonce] < max_attempts))
         complain("a task has failed before its last attempt");
     };
     using std::chrono::milliseconds;
-    workers_->add(entity_detail::task_worker::of<payments::approve>(
-        worker, {.timeout = milliseconds(200),
-                 .first_backoff = milliseconds(20),
-                 .longest_backoff = milliseconds(100),
-                 .max_attempts = max_attempts,
-                 .max_running = 2 + where().chance.below(30)}));
-    worker->attach_functor([workers = workers_] { workers->clear(); });
+    worker_ = std::make_shared<entity_detail::task_worker>(
+        entity_detail::task_worker::of<payments::approve>(
+            worker, {.timeout = milliseconds(200),
+                     .first_backoff = milliseconds(20),
+                     .longest_backoff = milliseconds(100),
+                     .max_attempts = max_attempts,
+                     .max_running = 2 + where().chance.below(30)}));
+    worker->attach_functor([board = side_workers_] { board->close(); });
+  }
+
+  // All hosts share one worker.
+  void serve_tasks_at(raft replica, const actor_description& release) {
+    if (!worker_) start_worker();
+    auto& board = replica.extension<other_groups_of_host>().workers;
+    if (!board) board = side_workers_;
+    if (const auto runner = entity_detail::task_runner_of(system(), board))
+      caf::anon_send(runner, entity_detail::serve_worker{worker_});
+    attach_task_courier(replica, *release.shard);
   }
 
   void approve(caf::event_based_actor* worker, const std::string& id, const payments::approve& t) {
     auto promise = worker->make_response_promise();
     if (task_ids_.emplace(t.nonce, id).first->second != id) complain("a task has two ids");
     if (nonces_.emplace(id, t.nonce).first->second != t.nonce) complain("two tasks have one id");
+    if (never_run_.contains(t.nonce)) complain("a task runs that was cancelled in time");
     ++attempts_[t.nonce];
     auto& chance = where().chance;
     if (chance.chance(0.3)) return promise.deliver(make_error(raft_errc::unreachable));
@@ -151,7 +170,8 @@ class payers final : public actor_guests {
   void begin_side_life(const actor_description& release) {
     if (const auto begun = side_.begin_life(where().nodes, release, backup_); !begun.ok())
       return complain(begun.ToString());
-    for (const auto& node : side_.nodes()) attach_task_courier(node, *release.shard, workers_);
+    never_run_.clear();
+    for (const auto& node : side_.nodes()) serve_tasks_at(node, release);
     connect({side_.server(0)}, {side_.server(1)});
   }
 
@@ -169,7 +189,6 @@ class payers final : public actor_guests {
   }
 
   void start_clients() override {
-    start_worker();
     const auto& groups = where().nodes.groups();
     if (restores_)
       begin_side_life(program());
@@ -190,7 +209,7 @@ class payers final : public actor_guests {
           entity_detail::group_of_shard(i),
           [links = links_to(where().nodes.groups().at(i))] { return links; });
     attach_couriers(system(), replica, releases_.program_at(replica.id()), nullptr);
-    attach_task_courier(replica, *releases_.program_at(replica.id()).shard, workers_);
+    serve_tasks_at(replica, releases_.program_at(replica.id()));
   }
 
   void change_releases() {
@@ -292,12 +311,12 @@ class payers final : public actor_guests {
   side_shards::backup backup_{nullptr, nullptr};
   std::map<std::string, int64_t> expected_in_backup_;
 
-  const std::shared_ptr<entity_detail::task_workers> workers_ =
-      std::make_shared<entity_detail::task_workers>();
+  std::shared_ptr<const entity_detail::task_worker> worker_;
+  const std::shared_ptr<worker_board> side_workers_ = std::make_shared<worker_board>();
   std::map<uint64_t, std::string> task_ids_;
   std::map<std::string, uint64_t> nonces_;
   std::map<uint64_t, uint64_t> attempts_;  // by nonce
-  std::set<uint64_t> approved_;
+  std::set<uint64_t> approved_, never_run_;
   std::map<std::string, int64_t> read_model_;
   std::string cursor_;
   uint64_t last_key_ = 0;

@@ -1189,6 +1189,27 @@ _ENTITIES = [
         edits = [_before("if (!h.has_failed_by(why::limit) &&", "if (h.is_suspect()) return true;")],
         checks = {"backlogs": "backlogs_test.*"},
     ),
+    dict(
+        name = "repeat_the_attempt_of_an_earlier_leader",
+        why = "Each handover would run the running tasks again.",
+        file = "actors/entities/leader/attempt_evaluation.cc",
+        edits = [_swap("record.is_open() && !is_own", "false")],
+        checks = {"shard": "task_rules_test.the_next_leader_leaves_an_attempt_alone_while_its_courier_goes_on"},
+    ),
+    dict(
+        name = "run_a_suspect_while_a_host_is_down",
+        why = "One task would take the quorum of its shard.",
+        file = "actors/entities/leader/attempt_evaluation.cc",
+        edits = [_swap("record.is_suspect() && !has_all_hosts_", "false")],
+        checks = {"shard": "task_rules_test.two_lost_hosts_make_a_suspect_whose_wait_has_an_end"},
+    ),
+    dict(
+        name = "forget_an_erasure_before_a_late_response",
+        why = "A new entity would take the response of an earlier one for its own.",
+        file = _SHARD_STORE,
+        edits = [_swap("content_.erasures.awaits_late_response(key)", "false")],
+        checks = {"shard": "task_rules_test.so_does_the_late_response_to_a_call_that_was_set_aside"},
+    ),
 ]
 
 _AREAS = {

@@ -36,11 +36,13 @@ set(troupe_library_units
     actors/entities/local_shard.cc"
   "actors/entities/handle/change_reader.cc
     actors/entities/handle/key_router.cc"
-  "actors/entities/leader/due_work.cc
+  "actors/entities/leader/attempt_evaluation.cc
+    actors/entities/leader/due_work.cc
     actors/entities/leader/evaluation.cc
     actors/entities/leader/incoming_calls.cc
     actors/entities/leader/outcome_encoder.cc
     actors/entities/leader/outcome_maker.cc
+    actors/entities/leader/task_evaluation.cc
     actors/entities/leader/turns.cc"
   "actors/entities/machine/shard_accounting.cc
     actors/entities/machine/shard_evaluator.cc
@@ -50,8 +52,7 @@ set(troupe_library_units
     actors/entities/outside/entity_report.cc
     actors/entities/outside/shard_feed.cc
     actors/entities/outside/shard_queries.cc
-    actors/entities/outside/shard_tasks.cc
-    actors/entities/outside/task_courier.cc"
+    actors/entities/outside/shard_tasks.cc"
   "actors/entities/program/keys.cc
     actors/entities/program/shard_program.cc"
   "actors/entities/release_0_5/request_effects.cc
@@ -68,7 +69,14 @@ set(troupe_library_units
     actors/entities/replica/shard_snapshot.cc
     actors/entities/replica/shard_store.cc
     actors/entities/replica/state_patch.cc
+    actors/entities/replica/task_draft.cc
     actors/entities/replica/task_table.cc"
+  "actors/entities/tasks/attempt_queue.cc
+    actors/entities/tasks/hosted_worker.cc
+    actors/entities/tasks/open_attempts.cc
+    actors/entities/tasks/task_courier.cc
+    actors/entities/tasks/task_runner.cc
+    actors/entities/tasks/worker_threads.cc"
   "actors/hosts/admin_threads.cc
     actors/hosts/all_groups.cc
     actors/hosts/backup_list.cc
@@ -91,7 +99,8 @@ set(troupe_library_units
     actors/hosts/replica_policy.cc
     actors/hosts/replica_restarts.cc
     actors/hosts/replica_set.cc
-    actors/hosts/routing.cc"
+    actors/hosts/routing.cc
+    actors/hosts/worker_board.cc"
   "actors/hosts/client/address_book.cc
     actors/hosts/client/known_servers.cc
     actors/hosts/client/link_pool.cc"
@@ -345,6 +354,7 @@ set(troupe_library_units
     actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
+    actors/replicated/types/response.cc
     actors/replicated/types/schema.cc
     actors/replicated/types/value_hash.cc
     actors/replicated/types/value_size.cc"
@@ -608,11 +618,13 @@ set(troupe_headers
   "actors/entities/handle/key_router.h"
   "actors/entities/handle_description.h"
   "actors/entities/hosted_shard.h"
+  "actors/entities/leader/attempt_evaluation.h"
   "actors/entities/leader/due_work.h"
   "actors/entities/leader/evaluation.h"
   "actors/entities/leader/incoming_calls.h"
   "actors/entities/leader/outcome_encoder.h"
   "actors/entities/leader/outcome_maker.h"
+  "actors/entities/leader/task_evaluation.h"
   "actors/entities/leader/turns.h"
   "actors/entities/local_shard.h"
   "actors/entities/machine/shard_accounting.h"
@@ -624,8 +636,7 @@ set(troupe_headers
   "actors/entities/outside/shard_feed.h"
   "actors/entities/outside/shard_queries.h"
   "actors/entities/outside/shard_tasks.h"
-  "actors/entities/outside/task_courier.h"
-  "actors/entities/outside/task_worker.h"
+  "actors/entities/program/attempt_changes.h"
   "actors/entities/program/keys.h"
   "actors/entities/program/outcome.h"
   "actors/entities/program/shard_messages.h"
@@ -635,19 +646,30 @@ set(troupe_headers
   "actors/entities/release_0_5/request_machine.h"
   "actors/entities/release_0_5/request_state.h"
   "actors/entities/replica/agenda_index.h"
+  "actors/entities/replica/attempt_table.h"
   "actors/entities/replica/change_index.h"
   "actors/entities/replica/entity_memory.h"
   "actors/entities/replica/entity_metrics.h"
   "actors/entities/replica/entity_table.h"
   "actors/entities/replica/entity_write.h"
+  "actors/entities/replica/erasure_table.h"
   "actors/entities/replica/queue_usage.h"
   "actors/entities/replica/set_aside_table.h"
   "actors/entities/replica/shard_draft.h"
   "actors/entities/replica/shard_snapshot.h"
   "actors/entities/replica/shard_store.h"
   "actors/entities/replica/state_patch.h"
+  "actors/entities/replica/task_draft.h"
   "actors/entities/replica/task_table.h"
   "actors/entities/shard.h"
+  "actors/entities/tasks/attempt_queue.h"
+  "actors/entities/tasks/hosted_worker.h"
+  "actors/entities/tasks/open_attempts.h"
+  "actors/entities/tasks/task_attempt.h"
+  "actors/entities/tasks/task_courier.h"
+  "actors/entities/tasks/task_runner.h"
+  "actors/entities/tasks/task_worker.h"
+  "actors/entities/tasks/worker_threads.h"
   "actors/entity.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
@@ -708,6 +730,7 @@ set(troupe_headers
   "actors/hosts/start/program_check.h"
   "actors/hosts/start/waiting_room.h"
   "actors/hosts/wake_queue.h"
+  "actors/hosts/worker_board.h"
   "actors/in_process.h"
   "actors/machine.h"
   "actors/machine_features.h"
@@ -885,6 +908,7 @@ set(troupe_headers
   "actors/protocol/messages/snapshot_messages.h"
   "actors/protocol/messages/snapshot_progress.h"
   "actors/protocol/messages/subscription_messages.h"
+  "actors/protocol/messages/task_messages.h"
   "actors/protocol/messages/tell.h"
   "actors/protocol/messages/type_ids.h"
   "actors/protocol/messages/usage.h"
@@ -1032,6 +1056,7 @@ set(troupe_headers
   "actors/replicated/types/reader.h"
   "actors/replicated/types/released_entries.h"
   "actors/replicated/types/request_kind.h"
+  "actors/replicated/types/response.h"
   "actors/replicated/types/schema.h"
   "actors/replicated/types/storable.h"
   "actors/replicated/types/struct_options.h"
@@ -1049,6 +1074,7 @@ set(troupe_headers
   "actors/runtime/compat/interception.h"
   "actors/runtime/compat/io.h"
   "actors/runtime/compat/mail.h"
+  "actors/runtime/compat/mailbox.h"
   "actors/runtime/compat/middleman.h"
   "actors/runtime/compat/monitor_owner.h"
   "actors/runtime/compat/openssl.h"

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/entities/leader/task_evaluation.h"
+
 namespace troupe::entity_detail {
 
 log_time due_work::due(const shard_store& store) const {
@@ -12,6 +14,7 @@ log_time due_work::due(const shard_store& store) const {
     if (table.migrates_from()) consider(std::max(now.next(), next_migration_));
   if (const auto& calls = store.content().set_aside.by_time(); !calls.empty())
     consider(log_time(calls.begin()->first));
+  if (store.content().tasks.cancelled() != 0) consider(std::max(now.next(), next_cancelled_));
   if (store.content().is_frozen) return first;
   const auto& timers = store.asked().timers().by_time();
   if (has_pass(store)) consider(next_pass_);
@@ -24,6 +27,9 @@ log_time due_work::due(const shard_store& store) const {
 }
 
 void due_work::run(outcome_maker& maker, incoming_calls& calls) {
+  if (maker.draft().store().content().tasks.cancelled() != 0 &&
+      !task_evaluation(maker).respond_to_cancelled())
+    next_cancelled_ = maker.draft().now() + entity_write::wait_for_members_ms;
   if (!maker.draft().store().content().is_frozen) fire_timers(maker);
   calls.run_due();
   if (maker.draft().now() < next_migration_) return;

@@ -1,5 +1,6 @@
-// What the leader of a shard does without a request: it fires timers, runs the calls that it has
-// set aside, and migrates stored entities. Each evaluation does a small part of it.
+// What the leader of a shard does without a request: it responds for cancelled tasks, fires timers,
+// runs the calls that it has set aside, and migrates stored entities. Each evaluation does a small
+// part of it.
 #pragma once
 
 #include <set>
@@ -34,7 +35,7 @@ class due_work {
   std::pair<uint64_t, uint64_t> reached_;  // as in timer_table::by_time
   log_time next_pass_;
   uint64_t valid_at_ = 0;
-  log_time next_migration_;
+  log_time next_migration_, next_cancelled_;
 };
 
 }  // namespace troupe::entity_detail

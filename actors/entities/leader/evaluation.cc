@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/types/struct_options.h"
+#include "actors/replicated/types/response.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -141,6 +141,13 @@ bool evaluation::respond(std::string_view entry, const translator& to_own) {
   return m && m->is(entity_message::kind::response) && !maker_.respond(*m);
 }
 
+// A call that ends without a response was set aside, unless it is a late response itself.
+void evaluation::note_if_set_aside(uint64_t id, std::string_view call) {
+  const auto m = draft().program().address(call);
+  if (m && m->is_request() && draft().store().logs_attempts())
+    maker_.add_step(late_response_step{m->from, id});
+}
+
 // Only the oldest call takes a response, so a repeated one does nothing. An empty entry ends the
 // call without a handler.
 std::string evaluation::responses(const types_envelope& batch, const translator& to_own) {
@@ -149,6 +156,7 @@ std::string evaluation::responses(const types_envelope& batch, const translator&
     const auto* call = oldest_call(batch.target);
     if (call == nullptr || call->first != id) continue;
     const bool has_turn = entry.empty() || maker_.take_turn(turns::source::responses, batch.target);
+    if (entry.empty()) note_if_set_aside(id, call->second);
     if (entry.empty() || (has_turn && respond(entry, to_own))) {
       finished_[batch.target] = id;
       continue;

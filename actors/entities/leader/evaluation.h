@@ -36,6 +36,7 @@ class evaluation {
                                            const translator& to_own);
   const std::pair<const uint64_t, std::string>* oldest_call(const std::string& target);
   handled_message handle_request(const addressed_message& m);
+  void note_if_set_aside(uint64_t id, std::string_view call);
   bool respond(std::string_view entry, const translator& to_own);
 
   outcome_maker& maker_;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/strip.h"
-#include "actors/replicated/types/struct_options.h"
+#include "actors/replicated/types/response.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
@@ -42,8 +42,9 @@ std::optional<std::string> response_for(const shard_program& program, uint64_t i
 incoming_calls::answer incoming_calls::take(uint64_t id, const addressed_message& m,
                                             bool may_respond_late) {
   if (m.is(entity_message::kind::response)) {
-    const auto why = maker_.respond(m);
-    return why ? answer{error_result(why), false} : answer{std::string(no_response_result)};
+    if (const auto why = maker_.respond(m)) return {error_result(why), false};
+    if (store_.logs_attempts()) maker_.add_step(late_response_step{m.to, m.id});
+    return {std::string(no_response_result)};
   }
   if (must_stay_behind({m.to, m.from})) {
     if (may_respond_late) return set_aside(id, m, nullptr);

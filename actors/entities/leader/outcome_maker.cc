@@ -122,6 +122,14 @@ void outcome_maker::admit(handled_message& h, bool ignores_memory) {
   if (h.error) return;
   free_memory_ -= growth;
   add_outcome(std::exchange(h.outcome, {}));
+  for (const auto agenda_id : h.cancelled_tasks) cancel_task(agenda_id);
+}
+
+// The response is due work, so that the write adds only a few bytes for each task.
+void outcome_maker::cancel_task(uint64_t agenda_id) {
+  const auto* progress = draft_.tasks().progress_of(agenda_id);
+  TROUPE_CHECK(progress != nullptr, "a handler cancels only a task that is pending");
+  add_task_step({agenda_id, task_progress{progress->failed_attempts, task_progress::cancelled}});
 }
 
 caf::error outcome_maker::check_memory() const {
@@ -132,7 +140,15 @@ caf::error outcome_maker::check_memory() const {
 void outcome_maker::add_task_step(task_step step) {
   constexpr size_t of_numbers = 16;
   entry_bytes_ += of_numbers + (step.next ? step.next->error.size() : 0);
+  draft_.tasks().apply(step);
   add_step(std::move(step));
+}
+
+void outcome_maker::add_attempt_step(attempt_step step) {
+  TROUPE_CHECK(draft_.store().logs_attempts(), "all members can read the record of an attempt");
+  entry_bytes_ += sizeof step;
+  draft_.tasks().apply(step);
+  add_step(step);
 }
 
 void outcome_maker::add_set_aside_step(set_aside_step step) {

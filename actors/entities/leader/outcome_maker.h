@@ -60,6 +60,7 @@ class outcome_maker {
   void add_outcome(entity_outcome&& o);
   void add_step(auto step) { entry_.steps.emplace_back(std::move(step)); }
   void add_task_step(task_step step);
+  void add_attempt_step(attempt_step step);
   void add_set_aside_step(set_aside_step step);
   void skip_ids(uint64_t up_to);
   // The entry's result is kept under this key.
@@ -72,6 +73,7 @@ class outcome_maker {
 
  private:
   handled_message run_and_admit(const addressed_message& m, uint64_t fired);
+  void cancel_task(uint64_t agenda_id);
   absl::Status add_migrated(const entity_id& entity);
   int64_t growth_of_timers(const entity_outcome& o) const;
   int64_t growth_of_state_and_calls(const entity_outcome& o) const;

@@ -21,6 +21,7 @@ class turns {
     migration,
     set_aside_calls,
     task_results,
+    cancelled_tasks,
     import,
     requests,   // for one key
     calls,      // of one shard

@@ -3,10 +3,11 @@
 #include <utility>
 #include <vector>
 
+#include "actors/entities/leader/attempt_evaluation.h"
 #include "actors/entities/leader/evaluation.h"
+#include "actors/entities/leader/task_evaluation.h"
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/outside/entity_import.h"
-#include "actors/entities/outside/shard_tasks.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
@@ -121,6 +122,8 @@ std::optional<std::string> shard_evaluator::evaluate_command(evaluations& p, sha
       return p.messages.end_failures(field);
     case shard_request::task_results:
       return p.tasks.take_reports(payload_of<task_reports>(entry));
+    case shard_request::task_attempts:
+      return attempt_evaluation(p.maker).take(payload_of<attempt_changes>(entry));
     case shard_request::retry_tasks:
       return p.tasks.end_backoffs();
     case shard_request::fail_task:

@@ -42,6 +42,7 @@ std::string_view privileged_name(shard_request what, uint64_t field) {
     case shard_request::freeze:
       return field != 0 ? "entities freeze" : "entities thaw";
     case shard_request::due_tasks:
+    case shard_request::task_attempts:
     case shard_request::task_results:
       return "a delivery";
     default:

@@ -103,6 +103,12 @@ void shard_machine::set_state(library_state library, shard_content content, log_
   follow_agreed_types();
 }
 
+// The old cluster may have begun any task after its backup.
+void shard_machine::begin_new_cluster(log_index last) {
+  library_machine::begin_new_cluster(last);
+  store_.content().attempts = {};
+}
+
 std::unique_ptr<snapshot_source> shard_machine::begin_snapshot() {
   note_retirement();
   return snapshot_layout::with_own_stream(library_, program_.types, save_content(store_.content()));

@@ -28,6 +28,7 @@ class shard_machine final : public library_machine {
   log_time due() const override { return earlier_of(evaluator_.due(), library_.keys.due()); }
   void set_time(log_time now) override;
   void set_clock(log_time now) override;
+  void begin_new_cluster(log_index last) override;
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status load(snapshot_parts snapshot) override;
   std::unique_ptr<digest_source> begin_digest() override;

@@ -33,8 +33,9 @@ struct effect_members {
   uint64_t id = 0;
   std::string name, task_id;
   std::optional<uint64_t> due_ms;
+  bool is_of_earlier_entity = false;
   friend auto inspect(auto& f, effect_members& e) {
-    return TROUPE_FIELDS(f, e.id, e.name, e.task_id, e.due_ms);
+    return TROUPE_FIELDS(f, e.id, e.name, e.task_id, e.due_ms, e.is_of_earlier_entity);
   }
 };
 
@@ -89,6 +90,7 @@ class parsed_line {
 
   entity_outcome outcome;
   uint64_t last_id = 0;
+  std::vector<uint64_t> earlier_tasks;
 
  private:
   using kind = entity_message::kind;
@@ -142,6 +144,7 @@ class parsed_line {
     outcome.effects.push_back(
         {.entry = head + body, .due = is_task ? job_table::stored_due : due, .imported_id = e.id});
     last_id = std::max(last_id, e.id);
+    if (is_task && e.is_of_earlier_entity) earlier_tasks.push_back(e.id);
     return absl::OkStatus();
   }
 
@@ -190,8 +193,11 @@ absl::Status entity_import::add_line(const std::string& line, import_result& cou
   maker_.skip_ids(parsed.last_id);
   handled_message h{std::move(parsed.outcome)};
   maker_.admit(h);
-  if (!h.error) added_.insert(entity);
-  return status_of_error(h.error);
+  if (h.error) return status_of_error(h.error);
+  added_.insert(entity);
+  if (store.logs_attempts())
+    for (const auto id : parsed.earlier_tasks) maker_.add_step(earlier_task_step{entity, id});
+  return absl::OkStatus();
 }
 
 }  // namespace troupe::entity_detail

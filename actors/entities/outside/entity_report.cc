@@ -15,7 +15,7 @@ using codec::json_of_text;
 
 std::string due_member(uint64_t due) {
   return absl::StrCat(R"("due_ms":)",
-                      due == entity_write::parked_due ? "null" : std::to_string(due));
+                      due >= entity_write::parked_due ? "null" : std::to_string(due));
 }
 
 // One key may have millions of effects, so only the first ones get their JSON.
@@ -41,13 +41,15 @@ class effect_list {
     auto list = *this;
     const auto& tasks = store_.content().tasks;
     for (auto t = tasks.by_owner().lower_bound({owner, 0});
-         t != tasks.by_owner().end() && t->first == owner; ++t) {
+         t != tasks.by_owner().end() && t->first.first == owner; ++t) {
       if (!list.count_one()) continue;
       const auto& task = tasks.all().at(t->second);
       const auto m = store_.pending(t->second);
+      const bool is_earlier = store_.content().erasures.is_earlier(owner, task.id);
       list.add(task.id,
                absl::StrCat(R"("task_id":)", json_of_text(m.from.key), R"(,"failed_attempts":)",
-                            task.progress.failed_attempts, R"(,"due_ms":)", task.progress.due),
+                            task.progress.failed_attempts, ",", due_member(task.progress.due),
+                            is_earlier ? R"(,"is_of_earlier_entity":true)" : ""),
                m, task.progress.error);
     }
     return list;
@@ -151,9 +153,10 @@ std::string next_key(const shard_store& store, const entity_id& after, bool with
   const auto stored = store.list(after.type, {.after = after.key, .limit = 1}).keys;
   const auto& owners = store.content().tasks.by_owner();
   const auto task = with_tasks ? owners.upper_bound({after, UINT64_MAX}) : owners.end();
-  if (task == owners.end() || task->first.type != after.type)
+  if (task == owners.end() || task->first.first.type != after.type)
     return stored.empty() ? "" : stored[0];
-  return stored.empty() ? task->first.key : std::min(stored[0], task->first.key);
+  const auto& of_task = task->first.first.key;
+  return stored.empty() ? of_task : std::min(stored[0], of_task);
 }
 
 }  // namespace
@@ -211,7 +214,8 @@ shard_summary summarize(const shard_store& store) {
   const auto& c = store.content();
   shard_summary made{.changes = store.asked().last_id(),
                      .calls = c.set_aside.all().size(),
-                     .responses = store.asked().timers().all().size() - c.index.pending.size(),
+                     .responses = store.asked().timers().all().size() - c.index.pending.size() +
+                                  c.tasks.cancelled(),
                      .is_frozen = c.is_frozen};
   for (const auto& [target, waiting] : store.asked().calls().all()) made.calls += waiting.size();
   for (const auto id : store.program().type_ids()) {

@@ -74,6 +74,8 @@ std::string problem_of(const shard_store& store) {
     return absl::StrCat("a call to ", store.program().at(to.type).name, " with the ",
                         key_text(to.key), " is set aside; see `ctl failures`");
   }
+  if (store.content().tasks.parked() != 0)
+    return "a task keeps crashing its host, and waits for an operator; see `ctl tasks`";
   const auto tasks = store.content().tasks.failing();
   if (auto of_events = store.content().index.problem(); tasks == 0 || !of_events.empty())
     return of_events;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "../../replicated/effects/job_table.h"
+#include "../../replicated/effects/timer_delay.h"
 #include "../../replicated/idempotency_table.h"
 #include "shard_messages.h"
 
@@ -72,6 +73,7 @@ struct entity_outcome {
   std::optional<event_end> event = {};
 
   bool erases() const { return state.how == state_change::kind::erased; }
+  bool handles_response() const { return event && !event->is_timer && !event->retry; }
   friend auto inspect(auto& f, entity_outcome& o) {
     return f(o.entity, o.state, o.effects, o.cancelled, o.event);
   }
@@ -105,6 +107,9 @@ struct migration_step {
 };
 
 struct task_progress {
+  // Two times that never come. The first waits for an operator, and the second for its response.
+  static constexpr uint64_t parked = timer_delay::longest_ms, cancelled = parked + 1;
+
   uint64_t failed_attempts = 0;
   uint64_t due = 0;        // the log time of its next attempt
   std::string error = {};  // of the last one
@@ -115,6 +120,62 @@ struct task_step {
   uint64_t agenda_id = 0;
   std::optional<task_progress> next = {};  // none: it has had its response
   friend auto inspect(auto& f, task_step& s) { return f(s.agenda_id, s.next); }
+};
+
+// Each leadership has one courier, which numbers its attempts.
+struct attempt_id {
+  uint64_t courier = 0, number = 0;
+
+  bool operator==(const attempt_id&) const = default;
+  friend auto inspect(auto& f, attempt_id& a) { return f(a.courier, a.number); }
+};
+
+// What a shard knows of the attempts of a task since the last one that has failed.
+struct attempt_record {
+  enum class phase : uint8_t {
+    ended = 0,
+    running = 1,
+    lingering = 2,  // its courier no longer leads, and it is lost once the task is due
+    crashed = 3,
+  };
+  // An attempt that is lost adds one doubt, and one that runs during a crash two. A suspect that
+  // crashes beside others gets only one, so no task is parked before it has run alone.
+  static constexpr uint64_t suspect_from = 2, alone_from = 3, parked_from = 4;
+
+  attempt_id newest = {};
+  phase state = phase::ended;
+  bool has_run = false;  // an attempt that has ended may have reached the worker
+  uint64_t doubts = 0, doubted_at = 0;
+
+  bool is_open() const { return state == phase::running || state == phase::lingering; }
+  bool is_suspect() const { return doubts >= suspect_from; }
+  // Whether it says no more than the absence of a record.
+  bool is_empty() const { return state == phase::ended && !has_run && doubts == 0; }
+  friend auto inspect(auto& f, attempt_record& r) {
+    return f(r.newest, r.state, r.has_run, r.doubts, r.doubted_at);
+  }
+};
+
+// This step and the next two need cluster version 6.
+struct attempt_step {
+  uint64_t agenda_id = 0;
+  attempt_record record = {};
+  friend auto inspect(auto& f, attempt_step& s) { return f(s.agenda_id, s.record); }
+};
+
+// The target has set this call aside, or its late response has come. Each such call gets both
+// steps, in either order.
+struct late_response_step {
+  entity_id caller;
+  uint64_t id = 0;
+  friend auto inspect(auto& f, late_response_step& s) { return f(s.caller, s.id); }
+};
+
+// This imported task belongs to an earlier entity of its key.
+struct earlier_task_step {
+  entity_id owner;
+  uint64_t id = 0;
+  friend auto inspect(auto& f, earlier_task_step& s) { return f(s.owner, s.id); }
 };
 
 struct next_attempt {
@@ -144,7 +205,8 @@ struct freeze_step {
 // The payload of shard_request::outcomes, which replaces one command.
 struct outcome_entry {
   using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step,
-                            task_step, skipped_ids, freeze_step, set_aside_step>;
+                            task_step, skipped_ids, freeze_step, set_aside_step, attempt_step,
+                            late_response_step, earlier_task_step>;
 
   // An entry is valid only after those that were evaluated with it and before it. The numbers show
   // whether one of them was left out, as when its session has just been evicted.

@@ -29,6 +29,7 @@ enum class shard_request : uint8_t {
   fail_task = 30,       // with a task's id; returns how many it has found
   import_lines = 35,    // with lines of JSON; returns an import_result
   freeze = 36,          // thaws if the request's field is 0
+  task_attempts = 38,   // with attempt_changes; returns an attempt_receipt
 
   // -- queries --
   entity = 24,           // with the name of a type and a key, for the entity as JSON
@@ -56,7 +57,7 @@ inline bool is_shard_command(const own_entry& entry) {
   const auto what = shard_request_in(entry);
   return what == outcomes || what == retry_failures || what == drop_failure ||
          what == task_results || what == retry_tasks || what == fail_task || what == import_lines ||
-         what == freeze;
+         what == freeze || what == task_attempts;
 }
 // A malformed payload asks for nothing.
 template <class T>
@@ -77,13 +78,18 @@ struct wanted_tasks {
 struct due_task {
   uint64_t agenda_id = 0, failed_attempts = 0;
   std::string entry;
-  friend auto inspect(auto& f, due_task& t) { return f(t.agenda_id, t.failed_attempts, t.entry); }
+  uint64_t doubts = 0;     // as in attempt_record
+  bool is_logged = false;  // its attempts go into the log, as from cluster version 6 on
+  friend auto inspect(auto& f, due_task& t) {
+    return f(t.agenda_id, t.failed_attempts, t.entry, t.doubts, t.is_logged);
+  }
 };
 
 struct task_batch {
   std::vector<due_task> due = {};
   std::set<type_hash> idle = {};  // those of wanted_tasks::failing of which none is due
-  friend auto inspect(auto& f, task_batch& b) { return f(b.due, b.idle); }
+  std::set<uint64_t> gone = {};   // those of wanted_tasks::running that need no attempt any more
+  friend auto inspect(auto& f, task_batch& b) { return f(b.due, b.idle, b.gone); }
 };
 
 // How one attempt has ended.

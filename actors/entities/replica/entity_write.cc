@@ -61,6 +61,7 @@ caf::error check_state(const entity_type& type, std::string_view state) {
 void handled_message::fail(cause by, caf::error why) {
   if (!why) return;
   outcome = {.entity = std::move(outcome.entity), .event = std::move(outcome.event)};
+  cancelled_tasks.clear();
   result = error_result(why);
   error = std::move(why);
   failed_by = by;
@@ -163,6 +164,7 @@ void retry_later(const shard_draft& shard, const addressed_message& m, handled_m
 log_time entity_write::now() const { return shard_.now(); }
 std::chrono::milliseconds entity_write::calendar_time() const { return shard_.calendar_time(); }
 uint64_t entity_write::version() const { return shard_.store().version_of(self().type); }
+bool entity_write::is_of_earlier_entity(uint64_t id) const { return shard_.is_earlier(self(), id); }
 uint64_t entity_write::next_id() const {
   return shard_.last_id() + made_.outcome.effects.size() + 1;
 }
@@ -239,6 +241,29 @@ bool entity_write::cancel_timer(uint64_t id) {
       is_held ? made_.outcome.effects[id - first_held].is_timer() : shard_.has_timer(self(), id);
   const bool is_firing = id == message_.id;
   return is_own_timer && !is_firing && cancelled_.insert(id).second;
+}
+
+bool entity_write::cancel(uint64_t id) {
+  if (cancel_timer(id)) return true;
+  const auto found = pending_tasks(id, id);
+  return !found.empty() && made_.cancelled_tasks.insert(found.begin()->second).second;
+}
+
+// An earlier entity of this key may have left a task on purpose, such as a refund.
+size_t entity_write::cancel_tasks() {
+  const auto before = made_.cancelled_tasks.size();
+  for (const auto& [id, agenda_id] : pending_tasks(0, UINT64_MAX))
+    if (!is_of_earlier_entity(id)) made_.cancelled_tasks.insert(agenda_id);
+  return made_.cancelled_tasks.size() - before;
+}
+
+// As task_draft::pending_of, with those of this write.
+std::map<uint64_t, uint64_t> entity_write::pending_tasks(uint64_t first, uint64_t last) const {
+  auto found = shard_.tasks().pending_of(self(), first, last);
+  const auto first_held = shard_.last_id() + 1;
+  for (auto id = std::max(first, first_held); id <= last && id < next_id(); ++id)
+    if (made_.outcome.effects[id - first_held].is_job()) found[id] = id;
+  return found;
 }
 
 void entity_write::fail(const caf::error& why) {

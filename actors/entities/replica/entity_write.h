@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -52,7 +53,8 @@ struct handled_message {
            has_failed_by(cause::held);
   }
 
-  entity_outcome outcome;  // with a whole state, in this program's types
+  entity_outcome outcome;                   // with a whole state, in this program's types
+  std::set<uint64_t> cancelled_tasks = {};  // by their ids in the agenda
   std::string result = {};
   caf::error error = {};
   cause failed_by = cause::handler;
@@ -110,6 +112,8 @@ class entity_write {
   // Since the Unix epoch. Log time may be ahead of it.
   std::chrono::milliseconds calendar_time() const;
   uint64_t version() const;
+  // Whether the call or task with this id was made by an entity of this key that was erased.
+  bool is_of_earlier_entity(uint64_t id) const;
 
   // -- for the handler --
 
@@ -121,7 +125,8 @@ class entity_write {
   // What the worker of the next task gets as its id.
   std::string next_task_id() const;
   uint64_t add_task(std::string entry, bool is_readable);
-  bool cancel_timer(uint64_t id);
+  bool cancel(uint64_t id);
+  size_t cancel_tasks();
   void erase() { erases_ = true; }
 
   // -- after the handler --
@@ -133,6 +138,8 @@ class entity_write {
 
  private:
   caf::error check_callee(const entity_id& to) const;
+  bool cancel_timer(uint64_t id);
+  std::map<uint64_t, uint64_t> pending_tasks(uint64_t first, uint64_t last) const;
   uint64_t hold(entity_effect effect, bool is_readable);
   void refuse(caf::error why, handled_message::cause by = handled_message::cause::limit);
 

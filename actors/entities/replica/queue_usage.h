@@ -1,5 +1,6 @@
 // How many bytes each entity has in each queue of its shard, so that one key cannot take the share
-// of all. It is derived from the agenda, and only a leader looks at it.
+// of all. It is derived from the agenda. Only a leader looks at the sizes, which depend on the
+// program; all replicas ask whether a key has anything.
 #pragma once
 
 #include <algorithm>

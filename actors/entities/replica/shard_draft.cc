@@ -36,6 +36,12 @@ bool shard_draft::has_timer(const entity_id& owner, uint64_t id) const {
   return store_.content().index.pending.contains({owner, id});
 }
 
+bool shard_draft::is_earlier(const entity_id& key, uint64_t id) const {
+  const auto changed = changed_.find(key);
+  return (changed != changed_.end() && id <= changed->second.erased_up_to) ||
+         follow_ups_.contains(id) || store_.content().erasures.is_earlier(key, id);
+}
+
 bool shard_draft::is_pending(uint64_t agenda_id, const addressed_message& event) const {
   return !fired_.contains(agenda_id) &&
          (event.is(entity_message::kind::response) || has_timer(event.to, event.id));
@@ -56,9 +62,13 @@ void shard_draft::add(const entity_outcome& o) {
     else
       ended_timers_.emplace(o.event->id, o.entity);
   }
+  const bool follows_up = o.handles_response() && is_earlier(o.entity, o.event->id);
   for (const auto& effect : o.effects) {
     ++last_id_;
+    if (follows_up) follow_ups_.insert(last_id_);
     if (effect.is_timer()) new_timers_.emplace(effect.imported_id.value_or(last_id_), o.entity);
+    // Any other job is imported, or a call that is set aside.
+    if (effect.is_job() && !effect.imported_id) tasks_.add(o.entity, last_id_);
     usage_.add(effect.queue, o.entity, queue_usage::size_in(effect.queue, effect.entry));
     auto& bytes = effect.is_call() ? call_bytes_ : timer_bytes_;
     bytes += cost_of(effect.entry);

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "actors/entities/replica/shard_store.h"
+#include "actors/entities/replica/task_draft.h"
 #include "actors/machine.h"
 
 namespace troupe::entity_detail {
@@ -34,6 +35,10 @@ class shard_draft final : public effect_limits {
   absl::StatusOr<std::optional<std::string>> load(const entity_id& entity) const;
   // `id` is the one that the entity has got.
   bool has_timer(const entity_id& owner, uint64_t id) const;
+  // As in erasure_table.
+  bool is_earlier(const entity_id& key, uint64_t id) const;
+  const task_draft& tasks() const { return tasks_; }
+  task_draft& tasks() { return tasks_; }
   // Whether this timer of the store's agenda is still there.
   bool is_pending(uint64_t agenda_id, const addressed_message& event) const;
   bool is_full(queue_id calls, const entity_id& caller) const override {
@@ -66,7 +71,9 @@ class shard_draft final : public effect_limits {
   mutable std::pair<entity_id, std::optional<entity_table::stored>> last_found_;
   // By the ids that their entities have got.
   std::set<std::pair<uint64_t, entity_id>> new_timers_, ended_timers_;
-  std::set<uint64_t> fired_;  // by their ids in the agenda
+  std::set<uint64_t> fired_;       // by their ids in the agenda
+  std::set<uint64_t> follow_ups_;  // as in erasure_table
+  task_draft tasks_{store_.content().tasks, store_.content().attempts};
   queue_usage usage_ = store_.usage().overlay();
   size_t timer_bytes_ = store_.asked().timers().bytes() + store_.asked().jobs().bytes(),
          call_bytes_ = store_.asked().calls().bytes();

@@ -10,7 +10,18 @@
 
 namespace troupe::entity_detail {
 
+namespace {
+
 constexpr std::string_view outcomes_section = "TROUPEO1";
+
+auto tables_of_version_6(auto& c) { return std::tie(c.set_aside, c.attempts, c.erasures); }
+
+// While they are empty, snapshots and digests are those of version 5.
+bool uses_version_6(const shard_content& c) {
+  return !c.set_aside.all().empty() || !c.attempts.empty() || !c.erasures.empty();
+}
+
+}  // namespace
 
 void add_table(codec::image& into, const entity_table* table,
                std::function<void(entity_table::stored, std::string&)> put) {
@@ -33,8 +44,8 @@ std::unique_ptr<snapshot_source> save_content(const shard_content& content) {
   static_cast<void>(into(c.last_number, c.requests_up_to, c.index, c.errors, c.tasks, c.is_frozen,
                          uint64_t{c.tables.size()}));
   for (const auto& [id, table] : c.tables) static_cast<void>(into(id, table));
-  const auto set_aside = c.set_aside.all().empty() ? "" : codec::encode(c.set_aside);
-  return with_section(outcomes_section, set_aside, snapshot_of_image(std::move(image)));
+  const auto section = uses_version_6(c) ? codec::encode(tables_of_version_6(c)) : "";
+  return with_section(outcomes_section, section, snapshot_of_image(std::move(image)));
 }
 
 absl::StatusOr<shard_content> load_content(snapshot_source& from) {
@@ -47,8 +58,10 @@ absl::StatusOr<shard_content> load_content(snapshot_source& from) {
   const auto recount = [](auto& table) { return table.second.recount(); };
   if (!section || !codec::reader(bytes).get_all(all) || !std::ranges::all_of(c.tables, recount))
     return absl::FailedPreconditionError("its entities cannot be read");
-  if (!section->empty() && !codec::reader(*section).get_all(c.set_aside))
-    return absl::FailedPreconditionError("the calls that it has set aside cannot be read");
+  if (auto more = tables_of_version_6(c);
+      !section->empty() && !codec::reader(*section).get_all(more))
+    return absl::FailedPreconditionError("its calls, attempts and erasures cannot be read");
+  c.erasures.recount();
   c.tasks.index_all();
   c.set_aside.index_all();
   return c;
@@ -58,7 +71,7 @@ std::unique_ptr<digest_source> digest_of_content(const shard_content& content) {
   const auto& c = content;
   codec::image image{codec::image::purpose::digest};
   static_cast<void>(codec::writer(image)(c.last_number, c.index, c.errors, c.tasks, c.is_frozen));
-  if (!c.set_aside.all().empty()) static_cast<void>(codec::writer(image)(c.set_aside));
+  if (uses_version_6(c)) static_cast<void>(codec::writer(image)(tables_of_version_6(c)));
   for (const auto& [id, table] : c.tables)
     add_table(image, &table, [](entity_table::stored state, std::string& out) {
       codec::append(out, std::pair(state.layout, state.change));

@@ -68,7 +68,7 @@ size_t shard_store::bytes() const {
   size_t sum = timers.bytes() + jobs.bytes() + asked().calls().bytes() +
                (timers.all().size() + jobs.all().size()) * timer_overhead;
   for (const auto& [type, table] : content_.tables) sum += table.bytes();
-  return sum + content_.tasks.bytes() + content_.set_aside.bytes();
+  return sum + content_.tasks.bytes() + content_.set_aside.bytes() + content_.erasures.bytes();
 }
 
 std::optional<log_time> shard_store::last_progress(queue_id calls) const {
@@ -111,11 +111,32 @@ void shard_store::load(shard_content content) {
 // The agenda numbers effects in the order in which they are added, and the handler has got those
 // ids already. So a timer that the same write has cancelled is added too, and then removed.
 void shard_store::apply(entity_outcome&& o) {
+  const bool follows_up =
+      o.handles_response() && content_.erasures.is_earlier(o.entity, o.event->id);
+  if (o.handles_response()) content_.erasures.on_response(o.entity, o.event->id);
   if (o.event) end_event(o.entity, *std::move(o.event));
   change_state(o.entity, o.state);
-  for (auto& effect : o.effects) add_effect(o.entity, std::move(effect));
+  for (auto& effect : o.effects) {
+    if (follows_up && !effect.is_timer())
+      content_.erasures.add_follow_up(o.entity, asked().last_id() + 1);
+    add_effect(o.entity, std::move(effect));
+  }
   for (const auto id : o.cancelled) cancel_timer(o.entity, id);
   if (o.erases()) cancel_all_timers(o.entity);
+  if (o.erases() && logs_attempts()) content_.erasures.add(o.entity, asked().last_id());
+  review_erasure(o.entity);
+}
+
+// The queue of timers also has the tasks, and the responses that wait for a retry.
+bool shard_store::may_get_response(const entity_id& key) const {
+  for (queue_id queue = timer_queue; queue <= program_.shard_count(); ++queue)
+    if (usage_.of(queue, key) != 0) return true;
+  return content_.erasures.awaits_late_response(key);
+}
+
+// Call it when something of this key has left a queue.
+void shard_store::review_erasure(const entity_id& key) {
+  if (content_.erasures.has(key) && !may_get_response(key)) content_.erasures.forget(key);
 }
 
 void shard_store::change_state(const entity_id& entity, const state_change& change) {
@@ -194,14 +215,15 @@ void shard_store::add_job(const entity_id& owner, std::string entry,
   usage_.add(timer_queue, owner, queue_usage::size_in(timer_queue, entry));
   const auto agenda_id = asked_.add_job(std::move(entry));
   const auto id = imported_id.value_or(agenda_id), now = asked().now().value;
-  if (const auto m = pending(agenda_id); m.is_request())
-    content_.set_aside.add(agenda_id, {{owner, m.from}, id, {now}});
-  else
-    content_.tasks.add(agenda_id, {owner, id, m.entry.id, {.due = now}});
+  const auto m = pending(agenda_id);
+  if (m.is_request()) return content_.set_aside.add(agenda_id, {{owner, m.from}, id, {now}});
+  content_.tasks.add(agenda_id, {owner, id, m.entry.id, {.due = now}});
+  if (logs_attempts()) content_.attempts.on_new_task(agenda_id);
 }
 
 void shard_store::end_job(const entity_id& owner, uint64_t agenda_id) {
   usage_.add(timer_queue, owner, -queue_usage::size_in(timer_queue, asked_.take_job(agenda_id)));
+  review_erasure(owner);
 }
 
 void shard_store::cancel_timer(const entity_id& owner, uint64_t id) {
@@ -236,6 +258,7 @@ void shard_store::count_call(const std::string& entry, int sign) {
   if (!call) return;
   const auto queue = queue_to(call->to);
   usage_.add(queue, call->from, sign * queue_usage::size_in(queue, entry));
+  if (sign < 0) review_erasure(call->from);
   if (sign > 0)
     progress_.try_emplace(queue, asked().now());  // only the first waiting call starts the clock
   else if (asked().calls().count(target_of(queue)) > 1)
@@ -274,8 +297,19 @@ void shard_store::apply(task_step&& step) {
     task.progress = *std::move(step.next);
     content_.tasks.add(step.agenda_id, std::move(task));
   } else {
+    content_.attempts.set(step.agenda_id, {});
     end_job(task.owner, step.agenda_id);
   }
+}
+
+void shard_store::apply(const attempt_step& step) {
+  TROUPE_CHECK(content_.tasks.all().contains(step.agenda_id), "only a pending task has attempts");
+  content_.attempts.set(step.agenda_id, step.record);
+}
+
+void shard_store::apply(const late_response_step& step) {
+  content_.erasures.toggle_late_response(step.caller, step.id);
+  review_erasure(step.caller);
 }
 
 void shard_store::apply(set_aside_step&& step) {

@@ -6,7 +6,9 @@
 #include <string>
 
 #include "actors/entities/replica/agenda_index.h"
+#include "actors/entities/replica/attempt_table.h"
 #include "actors/entities/replica/entity_table.h"
+#include "actors/entities/replica/erasure_table.h"
 #include "actors/entities/replica/queue_usage.h"
 #include "actors/entities/replica/set_aside_table.h"
 #include "actors/entities/replica/task_table.h"
@@ -28,6 +30,8 @@ struct shard_content {
   task_table tasks;
   bool is_frozen = false;  // it takes no request that writes, and fires no timer or task
   set_aside_table set_aside;
+  attempt_table attempts;
+  erasure_table erasures;
 };
 
 // Which shard a machine is, and where it counts its handlers. Both must outlive the machine.
@@ -70,6 +74,7 @@ class shard_store {
   size_t bytes() const;
 
   bool sets_calls_aside() const { return cluster_ >= cluster_version::set_aside_calls; }
+  bool logs_attempts() const { return cluster_ >= cluster_version::task_attempts; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.
   std::optional<log_time> last_progress(queue_id calls) const;
@@ -87,6 +92,11 @@ class shard_store {
   void apply(const migration_step& step);
   void apply(task_step&& step);
   void apply(set_aside_step&& step);
+  void apply(const attempt_step& step);
+  void apply(const late_response_step& step);
+  void apply(const earlier_task_step& step) {
+    content_.erasures.add_follow_up(step.owner, step.id);
+  }
   void apply(skipped_ids ids) { asked_.skip_ids(ids.up_to); }
   void apply(freeze_step step) { content_.is_frozen = step.is_on; }
 
@@ -102,6 +112,8 @@ class shard_store {
   void cancel_timer(const entity_id& owner, uint64_t id);
   void cancel_all_timers(const entity_id& owner);
   void forget_failure(const entity_id& owner, uint64_t id);
+  bool may_get_response(const entity_id& key) const;
+  void review_erasure(const entity_id& key);
   void count_call(const std::string& entry, int sign);
 
   const shard_program& program_;

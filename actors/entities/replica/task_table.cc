@@ -15,7 +15,7 @@ void task_table::index_all() {
 
 void task_table::index(uint64_t agenda_id, const task& t) {
   by_type_[t.type].emplace(t.progress.due, agenda_id);
-  by_owner_.emplace(t.owner, agenda_id);
+  by_owner_[{t.owner, t.id}] = agenda_id;
   count(t, 1);
 }
 
@@ -23,6 +23,8 @@ void task_table::count(const task& t, int sign) {
   constexpr size_t overhead = 192;  // beyond that of a timer
   bytes_ += sign * (overhead + 2 * t.owner.key.size() + t.progress.error.size());
   if (t.progress.failed_attempts >= failing_from) failing_ += sign;
+  if (t.progress.due == task_progress::parked) parked_ += sign;
+  if (t.progress.due == task_progress::cancelled) cancelled_ += sign;
 }
 
 task_table::task task_table::take(uint64_t agenda_id) {
@@ -31,15 +33,16 @@ task_table::task task_table::take(uint64_t agenda_id) {
   tasks_.erase(agenda_id);
   by_type_[t.type].erase({t.progress.due, agenda_id});
   if (by_type_[t.type].empty()) by_type_.erase(t.type);
-  by_owner_.erase({t.owner, agenda_id});
+  by_owner_.erase({t.owner, t.id});
   count(t, -1);
   return t;
 }
 
 std::set<uint64_t> task_table::ids_of(const entity_id& owner) const {
   std::set<uint64_t> ids;
-  for (auto t = by_owner_.lower_bound({owner, 0}); t != by_owner_.end() && t->first == owner; ++t)
-    ids.insert(tasks_.at(t->second).id);
+  for (auto t = by_owner_.lower_bound({owner, 0}); t != by_owner_.end() && t->first.first == owner;
+       ++t)
+    ids.insert(t->first.second);
   return ids;
 }
 

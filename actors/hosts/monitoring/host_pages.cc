@@ -91,8 +91,9 @@ class host_source final : public page_source {
   }
 
   std::string why_unhealthy() override {
-    const auto why = host_fault(unhealthy_after);
-    return why.empty() ? hung_replica() : why;
+    auto why = host_fault(unhealthy_after);
+    if (why.empty()) why = hung_replica();
+    return why.empty() ? vitals().worker_failure : why;
   }
 
   std::string why_unready() override {

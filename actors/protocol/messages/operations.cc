@@ -2,6 +2,7 @@
 
 #include "actors/protocol/messages/host_messages.h"
 #include "actors/protocol/messages/messages.h"
+#include "actors/protocol/messages/task_messages.h"
 #include "actors/runtime/compat/operations_for.h"
 
 namespace troupe {

@@ -11,6 +11,16 @@
 namespace troupe {
 
 class errand;
+namespace entity_detail {
+struct serve_worker;
+struct add_courier;
+struct tasks_wait;
+struct attempt_order;
+struct worker_result;
+struct worker_news;
+struct attempt_event;
+struct drain_tasks;
+}  // namespace entity_detail
 
 // clang-format off
 using message_types = compat::type_list<
@@ -62,7 +72,11 @@ using message_types = compat::type_list<
     // hosts of groups
     struct permit_granted,
     // state machine
-    struct handler_news, struct standing_query>;
+    struct handler_news, struct standing_query,
+    // tasks
+    entity_detail::serve_worker, entity_detail::add_courier, entity_detail::tasks_wait,
+    entity_detail::attempt_order, entity_detail::worker_result, entity_detail::worker_news,
+    entity_detail::attempt_event, entity_detail::drain_tasks>;
 // clang-format on
 
 }  // namespace troupe

@@ -15,7 +15,8 @@ namespace {
 
 std::array<struct sigaction, NSIG> earlier_actions;
 std::atomic<const machine_activity*> last_crashed = nullptr;
-std::atomic<bool> is_crash_reported = false;
+std::atomic<bool> is_crash_reported = false, has_other_crashed = false;
+std::atomic<int> crash_watches = 0;
 
 // A runtime such as a garbage collector uses faults for its own ends, and goes on. Unlike a crash
 // reporter, it does not take SIGABRT with the same handler.
@@ -24,10 +25,15 @@ bool ends_process(int number) {
   return handler == SIG_DFL || handler == SIG_IGN || handler == earlier_actions[SIGABRT].sa_handler;
 }
 
-void await_report(machine_activity& of) {
+void await_report(machine_activity* of) {
   constexpr int step_ms = 10, timeout_ms = 2000;
-  of.on_failure();
-  last_crashed = &of;
+  if (of == nullptr && crash_watches == 0) return;
+  if (of != nullptr) {
+    of->on_failure();
+    last_crashed = of;
+  } else {
+    has_other_crashed = true;
+  }
   for (int ms = 0; ms < timeout_ms && !is_crash_reported; ms += step_ms)
     ::poll(nullptr, 0, step_ms);
 }
@@ -38,9 +44,7 @@ void on_crash_signal(int number, siginfo_t* info, void* context) {
   if (number == SIGBUS && is_fault && recorder::recover_from_bus_error(info->si_addr)) return;
   const auto& earlier = earlier_actions[number];
   const bool ends = ends_process(number);
-  if (auto* of = machine_activity::current();
-      ends && of != nullptr && (is_fault || info->si_pid == ::getpid()))
-    await_report(*of);
+  if (ends && (is_fault || info->si_pid == ::getpid())) await_report(machine_activity::current());
   if (!ends && (earlier.sa_flags & SA_RESETHAND) == 0)
     return (earlier.sa_flags & SA_SIGINFO) != 0 ? earlier.sa_sigaction(number, info, context)
                                                 : earlier.sa_handler(number);
@@ -64,6 +68,13 @@ void catch_crashes() {
 }
 
 const machine_activity* crashed_machine() { return last_crashed; }
+
+std::shared_ptr<void> watch_for_crashes() {
+  ++crash_watches;
+  return {&crash_watches, [](void*) { --crash_watches; }};
+}
+
+bool has_crashed_outside_machines() { return has_other_crashed; }
 
 std::shared_ptr<void> hold_process() {
   return {nullptr, [](void*) { is_crash_reported = true; }};

@@ -1,5 +1,5 @@
 // A thread that crashes in a machine waits for a moment before the process ends, so that its node
-// can warn the other members of the request.
+// can warn the other members of the request. So does any other thread while tasks run.
 #pragma once
 
 #include <memory>
@@ -14,6 +14,9 @@ void catch_crashes();
 
 // Null unless a thread has crashed in it.
 const machine_activity* crashed_machine();
+// While a result exists, a crash of any other thread holds the process too.
+std::shared_ptr<void> watch_for_crashes();
+bool has_crashed_outside_machines();
 // After a crash, the process ends with the result, or after two seconds.
 std::shared_ptr<void> hold_process();
 

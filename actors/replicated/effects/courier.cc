@@ -28,12 +28,17 @@ courier::courier(caf::actor_config& config, raft node, const actor_description& 
       loop_(loop_options(pause_after_failure, node_.config().timing)) {}
 
 caf::behavior courier::make_behavior() {
+  start();
+  return {[this](const wake&) { ask_for_work(); }, [this](const tick& t) { on_tick(t); }};
+}
+
+void courier::start() {
   lifetime::manage(this);
   advance();
-  return {[this](const wake&) { ask_for_work(); },
-          [this](const tick& t) {
-            if (alarm_.on_tick(this, t)) advance();
-          }};
+}
+
+void courier::on_tick(const tick& t) {
+  if (alarm_.on_tick(this, t)) advance();
 }
 
 void courier::on_exit() {

@@ -50,6 +50,14 @@ class courier : public compat::event_actor {
   virtual std::string describe(const std::string& to) const = 0;
   virtual void on_failed(const std::string& /*to*/) {}
 
+  // For a courier with a behavior of its own, which passes `wake` and `tick` to the last two.
+  void start();
+  void ask_for_work();
+  void on_tick(const tick& t);
+  // Resumes the deliveries, and asks for work: at once, or also at that time.
+  void advance();
+  void advance_at(instant when) { alarm_.set_by(this, when); }
+
   // Proposes a command as one attempt of the delivery to `to`, which fails unless it is applied.
   void write(const peer_actor& server, const std::string& to, frames command, on_result then);
   // The same for a command that returns a value. The delivery also fails at an error result, and
@@ -68,8 +76,6 @@ class courier : public compat::event_actor {
   delivery_loop loop_;
 
  private:
-  void advance();
-  void ask_for_work();
   void on_answer(uint64_t number, const outcome& o);
   void show_stalls();
   void count_stalls(size_t count);

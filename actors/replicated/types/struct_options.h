@@ -25,37 +25,6 @@ struct types {
   }
 };
 
-// How response::error begins if Troupe has failed the call. Logs have these texts, so they never
-// change.
-inline constexpr char call_failed_by_operator[] = "an operator has failed the call";
-inline constexpr char call_refused_by_target[] = "raft: the call is refused: ";
-
-// What another replicated actor has answered to effects::call. `Result` is the value that its
-// handler returns; the default is for one that returns nothing.
-template <class Request, class Result = std::monostate>
-struct response {
-  using response_to = Request;
-
-  uint64_t id = 0;  // as `call` returned it
-  Request request{};
-  std::optional<Result> result = {};
-  std::string error = {};  // if there is no result: the error, as to_text prints it
-  // The target has handled the call, but its result was too large, unreadable, or no longer kept.
-  bool is_result_lost = false;
-
-  // Whether the target's handler has thrown or returned the error. Other errors are Troupe's: a
-  // lost result, a write past a limit, or `ctl fail-calls`. For a task it is also true after a
-  // timeout.
-  bool is_handler_error() const {
-    return !result && !is_result_lost && error != call_failed_by_operator &&
-           !error.starts_with(call_refused_by_target);
-  }
-
-  friend auto inspect(auto& f, response& r) {
-    return f(r.id, r.request, r.result, r.error, r.is_result_lost);
-  }
-};
-
 template <class T>
 constexpr auto timers_of() {
   if constexpr (requires { typename T::timers; })

@@ -120,6 +120,8 @@ command_result list_tasks(shard_set& shards, const choices& chosen) {
       if (t.failed_attempts != 0)
         absl::StrAppend(&text, ": attempt ", t.failed_attempts,
                         " has failed: ", for_terminal(t.error));
+      else if (!t.error.empty())
+        absl::StrAppend(&text, ": ", for_terminal(t.error));
       text += '\n';
     }
   }

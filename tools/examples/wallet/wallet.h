@@ -14,10 +14,15 @@ struct pay {
   uint32_t cents = 0;
 };
 struct balance {};
+struct send_receipt {
+  std::string payer;
+  uint32_t cents = 0;
+};
 
 struct wallet {
   using messages = troupe::types<deposit, pay, balance>;
   using public_messages = messages;
+  using tasks = troupe::types<send_receipt>;
   static constexpr uint32_t max_payment = 500;
   int64_t cents = 0;
 
@@ -27,10 +32,12 @@ struct wallet {
     if (m.cents > max_payment) throw std::runtime_error("above the limit");
     if (m.cents > cents) throw std::runtime_error("not enough money");
     fx.call(m.to, deposit{m.cents});
+    fx.run(send_receipt{fx.key(), m.cents});
     return cents -= m.cents;
   }
 };
 
 auto inspect(auto& f, deposit& m) { return TROUPE_FIELDS(f, m.cents); }
 auto inspect(auto& f, pay& m) { return TROUPE_FIELDS(f, m.to, m.cents); }
+auto inspect(auto& f, send_receipt& t) { return TROUPE_FIELDS(f, t.payer, t.cents); }
 auto inspect(auto& f, wallet& w) { return TROUPE_FIELDS(f, w.cents); }

@@ -1,6 +1,7 @@
 // Structs that must not compile. A comment such as "refused: words" says that one error must name
 // the next struct with those words.
 #include "actors/entity.h"
+#include "actors/tasks.h"
 
 struct ping {
   int n = 0;
@@ -63,6 +64,27 @@ struct failing_entity {
   caf::error on(const ping&) { return {}; }
 };
 
+// -- tasks --
+
+// refused: no second argument
+struct task_without_result {};
+// refused: a worker is an actor, or a function
+struct task_of_mutable {};
+// refused: must return what its task declares
+struct task_with_result {
+  using result = int;
+};
+// refused: must return what its task declares
+struct task_with_verdict {
+  using result = bool;
+};
+struct with_tasks {
+  using messages = troupe::types<ping>;
+  using tasks = troupe::types<task_without_result>;
+  void on(const ping&) {}
+  void on(const troupe::response<task_without_result, void>& r) { static_cast<void>(r.error); }
+};
+
 // -- types that CAF sends too --
 
 // refused: cannot store
@@ -112,5 +134,15 @@ void start(caf::actor_system& system) {
   troupe::machine_of<deaf_actor>();
   troupe::machine_of<failing_actor>();
   troupe::spawn_replicated<shop>(system).IgnoreError();
-  troupe::spawn_entities<deaf_entity, failing_entity>(system).IgnoreError();
+  troupe::spawn_entities<deaf_entity, failing_entity, with_tasks>(system).IgnoreError();
+}
+
+void serve(const troupe::group_host& host) {
+  troupe::serve_tasks<task_of_mutable>(host, [n = 0](const task_of_mutable&) mutable {
+    ++n;
+  }).IgnoreError();
+  troupe::serve_tasks<task_with_result>(host, [](const task_with_result&) {}).IgnoreError();
+  troupe::serve_tasks<task_with_verdict>(host, [](const task_with_verdict&) {
+    return 402;
+  }).IgnoreError();
 }

@@ -78,6 +78,13 @@ class PortTest(unittest.TestCase):
         self.assertEqual([status_with(FIRST), status_with(SECOND)], [401, 200])
         tokens.write_text('')
         nodes.await_until('the end of the last token', lambda: status_with(SECOND) == 401)
+        host.kill()
+        host.start()
+        nodes.await_until('the start without a token', lambda: 'API port listens' in host.log(
+            ).partition('refuses every caller')[2], 60)
+        self.assertEqual(status_with(SECOND), 401)
+        tokens.write_text(FIRST)
+        nodes.await_until('the next token', lambda: status_with(FIRST) == 200, 60)
 
     def test_takes_chunks_expect_and_pipelined_requests(self):
         host, = hosts.start(self, 'actor', 1)

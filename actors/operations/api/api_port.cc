@@ -84,9 +84,11 @@ absl::StatusOr<std::shared_ptr<api_port>> api_port::open(caf::actor_system& syst
 
 absl::Status api_port::read_tokens(caf::actor_system& system, const std::string& path) {
   tokens_ = std::make_shared<token_file>(path);
-  const auto read = tokens_->read();
+  if (const auto read = tokens_->read(); !read.ok())
+    return wrong_api_option("api-token-file", read.message());
+  // That is how an operator revokes all tokens, and the other hosts still need these replicas.
   if (tokens_->empty())
-    return wrong_api_option("api-token-file", read.ok() ? "has no token" : read.message());
+    TROUPE_EVENT(warn) << "api-token-file: has no token, so the API port refuses every caller";
   spawn_credential_watcher(system, [weak = std::weak_ptr(tokens_)] {
     const auto file = weak.lock();
     if (file) file->refresh_or_warn();

@@ -4,20 +4,37 @@
 #include <cstdlib>
 #include <vector>
 
+#include "actors/runtime/compat/system.h"
 #include "storage/env/process_memory.h"
 
 namespace troupe::entity_detail {
+namespace {
 
 // The other two thirds are for snapshots, the log, the queues and the program itself.
+int64_t default_limit() { return static_cast<int64_t>(memory_of_process() / 3); }
+
+}  // namespace
+
 void entity_memory::watch(const std::string& group, const raft& replica) {
+  constexpr std::chrono::seconds interval(5);
   const auto given = replica.config().entity_memory.value;
-  limit_ = static_cast<int64_t>(
-      std::min<uint64_t>(given != 0 ? given : memory_of_process() / 3, INT64_MAX));
+  limit_ =
+      given != 0 ? static_cast<int64_t>(std::min<uint64_t>(given, INT64_MAX)) : default_limit();
   {
     const std::lock_guard lock(mutex_);
     replicas_.insert_or_assign(group, weak_handle(replica));
+    // Without a thread the limit stays as it is.
+    if (given == 0 && !limit_watch_ && compat::has_threads(replica.server().home_system()))
+      service::start_threads([&] {
+        limit_watch_.emplace(interval, [this] { follow_process_limit(); });
+      }).IgnoreError();
   }
   report();
+}
+
+// A container may be resized while it runs.
+void entity_memory::follow_process_limit() {
+  if (const auto limit = default_limit(); limit_.exchange(limit) != limit) report();
 }
 
 // A report goes to every replica, so it waits for a change of one per cent.

@@ -4,8 +4,10 @@
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 
+#include "actors/operations/service/periodic.h"
 #include "actors/protocol/edge/weak_handle.h"
 #include "actors/raft.h"
 
@@ -19,11 +21,13 @@ class entity_memory {
   int64_t free_bytes() const { return limit_ - used_; }
 
  private:
+  void follow_process_limit();
   void report();
 
   std::atomic<int64_t> used_ = 0, reported_ = 0, limit_ = INT64_MAX;
   std::mutex mutex_;
   std::map<std::string, weak_handle<raft>> replicas_;
+  std::optional<service::periodic> limit_watch_;  // last, since its thread uses the others
 };
 
 }  // namespace troupe::entity_detail

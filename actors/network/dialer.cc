@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "absl/strings/numbers.h"
+#include "actors/network/name_lookup.h"
 #include "actors/network/tls/caf_module.h"
 #include "actors/protocol/messages/placement.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -47,6 +48,15 @@ std::unique_ptr<socket_holder> connect_to(const addrinfo& to, duration patience,
     return nullptr;
   }
   return socket;
+}
+
+absl::StatusOr<std::unique_ptr<socket_holder>> connect_to_any(const name_lookup::addresses& all,
+                                                              duration timeout) {
+  if (!all.ok()) return all.status();
+  std::string why;
+  for (const addrinfo* a = all->get(); a != nullptr; a = a->ai_next)
+    if (auto socket = connect_to(*a, timeout, why)) return socket;
+  return absl::UnavailableError(why);
 }
 
 // A process that runs speaks first, closes a connection on which nothing will come, or answers TLS.
@@ -87,7 +97,7 @@ class dialer {
   handle::behavior_type behavior() {
     return {[this](const dial_request& m) -> dialed {
       self_->quit();
-      auto socket = dial(m.to, m.patience);
+      auto socket = connect_to_any(name_lookup(m.to).await(&self_->home_system()), m.patience);
       if (!socket.ok()) return {nullptr, std::string(socket.status().message())};
       if (m.probe != probe_kind::none) return probe_process((*socket)->get(), m.probe, m.patience);
       return {std::move(*socket), {}};
@@ -124,17 +134,7 @@ socket_holder::~socket_holder() {
 }
 
 absl::StatusOr<std::unique_ptr<socket_holder>> dial(const endpoint& to, duration patience) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int e = ::getaddrinfo(to.host.c_str(), std::to_string(to.port).c_str(), &hints, &found);
-      e != 0)
-    return absl::UnavailableError(::gai_strerror(e));
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, &::freeaddrinfo);
-  std::string why;
-  for (const addrinfo* a = found; a != nullptr; a = a->ai_next)
-    if (auto socket = connect_to(*a, patience, why)) return socket;
-  return absl::UnavailableError(why);
+  return connect_to_any(name_lookup(to).await(nullptr), patience);
 }
 
 dialer_actor spawn_dialer(caf::actor_system& system) {

@@ -1,11 +1,23 @@
 """A host whose surroundings change or fail while it runs."""
+import os
+import pathlib
 import re
 import resource
+import signal
+import socket
 import unittest
 import urllib.request
 
 from testing.api import hosts
 from testing.process import nodes
+
+
+def await_service(host):
+    """Until run_until_stopped handles SIGTERM."""
+    def handles_sigterm():
+        status = pathlib.Path(f'/proc/{host.process.pid}/status').read_text('ascii')
+        return int(re.search(r'SigCgt:\s*(\w+)', status)[1], 16) >> (signal.SIGTERM - 1) & 1
+    nodes.await_until('the handler of SIGTERM', handles_sigterm, 120)
 
 
 class LimitsTest(unittest.TestCase):
@@ -14,6 +26,7 @@ class LimitsTest(unittest.TestCase):
     def test_the_limit_of_the_entities_follows_that_of_the_process(self):
         pages = f'127.0.0.1:{nodes.free_ports()}'
         host, = hosts.start(self, 'entities', 1, f'--troupe.http-address={pages}')
+        await_service(host)
 
         def limit():
             with urllib.request.urlopen(f'http://{pages}/metrics') as response:
@@ -25,6 +38,33 @@ class LimitsTest(unittest.TestCase):
         nodes.await_until('the lower limit', lambda: round(limit() / first, 2) == 0.9, 60)
         resource.prlimit(host.process.pid, resource.RLIMIT_DATA, (soft, hard))
         nodes.await_until('the first limit again', lambda: limit() == first, 60)
+
+    def assert_stops_during_lookup(self, host):
+        host.command[1:1] = ['LD_PRELOAD=' + os.path.abspath('tools/node/libfake_resolver.so'),
+                             'FAKE_HOST_NAME=db', f'FAKE_DNS_ERROR={socket.EAI_NONAME}']
+        await_service(host.start())
+        nodes.await_until('a lookup', lambda: 'no answer for' in host.log(), 60)
+        host.process.terminate()
+        self.assertEqual(host.end(), 0)
+
+    def test_a_host_stops_while_it_looks_up_a_peer(self):
+        port = nodes.free_ports()
+        self.assert_stops_during_lookup(hosts.Host(
+            self, 'groups', 1, port, f'--troupe.cluster=1=127.0.0.1:{port},2=db2.silent:1'))
+
+    def test_a_host_stops_while_it_looks_up_the_names_of_join(self):
+        port = nodes.free_ports(2)
+        join = f'--troupe.join=127.0.0.1:{port},127.0.0.1:{port + 1}'
+        both = [hosts.Host(self, 'groups', 1, port + i, join, '--troupe.expect-hosts=2',
+                           f'--troupe.address=127.0.0.1:{port + i}').start() for i in range(2)]
+        for host in both:
+            await_service(host)
+        for host in both:
+            host.kill()
+        # The founder may be its own planner, and then looks for no other host.
+        host, = (host for host in both if 'founds a new cluster' not in host.log())
+        host.command[host.command.index(join)] = '--troupe.join=db1.silent:1,db2.silent:1'
+        self.assert_stops_during_lookup(host)
 
 
 if __name__ == '__main__':

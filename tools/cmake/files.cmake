@@ -140,6 +140,7 @@ set(troupe_library_units
     actors/network/listener.cc
     actors/network/middleman_certificates.cc
     actors/network/middleman_connection.cc
+    actors/network/name_lookup.cc
     actors/network/peer_link.cc
     actors/network/peer_role.cc
     actors/network/proxy.cc
@@ -750,6 +751,7 @@ set(troupe_headers
   "actors/network/listener.h"
   "actors/network/middleman_certificates.h"
   "actors/network/middleman_connection.h"
+  "actors/network/name_lookup.h"
   "actors/network/peer_link.h"
   "actors/network/peer_role.h"
   "actors/network/proxy.h"

@@ -1,7 +1,9 @@
 // Preloaded into a node by tests. Its host name is $FAKE_HOST_NAME. Names that end in ".test" are
-// 127.0.0.1, other names fail with the code $FAKE_DNS_ERROR, and no name server is asked.
+// 127.0.0.1, those in ".silent" never get an answer, other names fail with the code
+// $FAKE_DNS_ERROR, and no name server is asked.
 #include <dlfcn.h>
 #include <netdb.h>
+#include <poll.h>
 
 #include <cstdio>
 #include <cstdlib>
@@ -20,6 +22,10 @@ extern "C" int __gethostname_chk(char* name, size_t len, size_t /*capacity*/) no
 extern "C" int getaddrinfo(const char* name, const char* service, const addrinfo* req,
                            addrinfo** pai) {
   const std::string_view host = name == nullptr ? "" : name;
+  if (host.ends_with(".silent") && (req->ai_flags & AI_NUMERICHOST) == 0) {
+    std::fprintf(stderr, "no answer for %s\n", name);
+    for (;;) ::poll(nullptr, 0, -1);
+  }
   if (host != "127.0.0.1" && !host.ends_with(".test"))
     return std::atoi(std::getenv("FAKE_DNS_ERROR"));
   const auto real = reinterpret_cast<decltype(&getaddrinfo)>(::dlsym(RTLD_NEXT, "getaddrinfo"));

@@ -10,6 +10,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/host_survey.h"
+#include "actors/network/name_lookup.h"
 #include "actors/operations/join/member_list.h"
 #include "caf/scoped_actor.hpp"
 
@@ -19,20 +20,18 @@ namespace {
 constexpr std::chrono::seconds scan_timeout(2);
 
 // The numeric addresses of a name, by family. None if it does not resolve.
-std::map<int, std::set<std::string>> resolve_all(const endpoint& name) {
+using addresses_by_family = std::map<int, std::set<std::string>>;
+addresses_by_family by_family(const name_lookup::addresses& resolved, uint16_t port) {
   constexpr size_t max_addresses = 256;
-  const addrinfo hints{.ai_socktype = SOCK_STREAM};
-  addrinfo* found = nullptr;
-  if (::getaddrinfo(name.host.c_str(), nullptr, &hints, &found) != 0) return {};
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owned(found, &::freeaddrinfo);
-  std::map<int, std::set<std::string>> all;
+  const addrinfo* found = resolved.ok() ? resolved->get() : nullptr;
+  addresses_by_family all;
   for (std::array<char, NI_MAXHOST> host{}; found != nullptr; found = found->ai_next) {
     const bool is_v6 = found->ai_family == AF_INET6;
     if (all[found->ai_family].size() < max_addresses &&
         ::getnameinfo(found->ai_addr, found->ai_addrlen, host.data(), host.size(), nullptr, 0,
                       NI_NUMERICHOST) == 0)
       all[found->ai_family].insert(
-          absl::StrCat(is_v6 ? "[" : "", host.data(), is_v6 ? "]:" : ":", name.port));
+          absl::StrCat(is_v6 ? "[" : "", host.data(), is_v6 ? "]:" : ":", port));
   }
   return all;
 }
@@ -80,11 +79,16 @@ join_scanner::answers join_scanner::scan() {
 // A host may have an address in each family, and a name that does not resolve stands for one host.
 void join_scanner::open_links(answers& into) {
   const auto before = std::exchange(links_, {});  // keeps those open that are still needed
+  std::map<std::string, name_lookup> lookups;
+  for (const auto& [entry, pool] : pools_)
+    if (const auto name = parse_endpoint(entry); name && !pool.network().find_peer)
+      lookups.try_emplace(entry, *name);
   for (auto& [entry, pool] : pools_) {
-    const auto name = pool.network().find_peer ? std::nullopt : parse_endpoint(entry);
+    const auto name = lookups.contains(entry) ? parse_endpoint(entry) : std::nullopt;
     size_t count = 1;
     if (!name) links_[entry] = pool.open(entry);
-    const auto families = name ? resolve_all(*name) : decltype(resolve_all({}))();
+    const auto families =
+        name ? by_family(lookups.at(entry).await(&system_), name->port) : addresses_by_family();
     for (const auto& [family, addresses] : families) {
       count = std::max(count, addresses.size());
       for (const auto& address : addresses) links_[address] = pool.open(address);

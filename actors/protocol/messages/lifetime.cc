@@ -1,5 +1,6 @@
 #include "actors/protocol/messages/lifetime.h"
 
+#include <atomic>
 #include <condition_variable>
 #include <exception>
 #include <map>
@@ -24,6 +25,7 @@ constexpr std::chrono::seconds exit_timeout(30);
 // Shared with the actors, since one that misses the timeout exits later.
 struct population {
   void stop() {
+    is_ending = true;
     std::unique_lock lock(mutex);
     const auto all = roots;
     lock.unlock();
@@ -44,6 +46,7 @@ struct population {
 
   std::mutex mutex;
   std::condition_variable empty;
+  std::atomic<bool> is_ending = false;
   size_t running = 0;
   std::set<caf::actor_addr> roots;
 };
@@ -104,6 +107,11 @@ std::shared_ptr<void> hold(caf::actor_system& system) {
   if (!actors) return nullptr;
   actors->enter();
   return {actors.get(), [actors](void*) { actors->leave(); }};
+}
+
+bool is_ending(caf::actor_system& system) {
+  const auto actors = population_of(system);
+  return actors && actors->is_ending;
 }
 
 void stop_at_exit(const caf::actor& actor) {

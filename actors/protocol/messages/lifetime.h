@@ -25,6 +25,9 @@ void escalate(const caf::actor& part, caf::actor_addr owner);
 // The system waits for the end of the result, as for that of an actor.
 std::shared_ptr<void> hold(caf::actor_system& system);
 
+// Whether the system waits for Troupe's actors. Only one of those, or a holder, may ask.
+bool is_ending(caf::actor_system& system);
+
 // The actor gets an exit message when the system ends.
 void stop_at_exit(const caf::actor& actor);
 

@@ -39,8 +39,9 @@ absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
   }
   const auto found = greet(system, node.channel_, patience);
   if (!found.server)
-    return absl::UnavailableError(absl::StrCat(address, ": no Troupe node answers there (",
-                                               found.why, "); is it a node's raft address?"));
+    return absl::UnavailableError(
+        absl::StrCat(address, ": no Troupe node answers there (", found.why,
+                     "); is it a node's raft address? Check --network too"));
   if (found.interface.contains(greeter_signature))
     return absl::FailedPreconditionError(absl::StrCat(address, ": it needs --network=middleman"));
   if (requests_missing_in(found.interface).contains(typeid(admin_request)))

@@ -27,6 +27,8 @@ struct host_management {
   duration replace_after = std::chrono::minutes(10);
   // With `join`: so many new hosts found a cluster when they have met. 0: only `ctl init` does.
   size_t expect_hosts = 0;
+  // With `join`: a host that starts drained and without replicas ends its drain.
+  bool undrain_on_start = false;
 };
 
 // The port at which `public_messages` are served as JSON (tools/docs/http.md).

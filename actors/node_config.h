@@ -77,6 +77,10 @@ struct node_config {
   // For how long shutdown() waits for a last snapshot, which spares the next start its replay; 0:
   // it takes none.
   duration stop_snapshot_timeout = std::chrono::seconds(10);
+  // After SIGTERM, run_until_stopped serves for this long, so that load balancers can follow.
+  duration stop_delay = {};
+  // After that, a host waits at most this long until all groups keep their quorum without it.
+  duration stop_quorum_timeout = {};
 };
 
 inline duration hang_timeout(const node_config& config) {

@@ -1,5 +1,5 @@
 // For a program that runs as a service. The rest of the library touches only the signals of a
-// crash.
+// crash, and SIGTERM and SIGHUP during a start (tools/docs/operating.md).
 #pragma once
 
 #include <functional>
@@ -26,9 +26,10 @@ struct service_hooks {
   std::function<void()> console = {};
 };
 
-// Runs until SIGTERM or SIGINT, or until the program stops the node. Then it hands over the
-// leaderships, closes the files and returns. If the node fails, it exits with code 1, since CAF
-// 0.17 ignores what `caf_main` returns.
+// Runs until SIGTERM or SIGINT, or until the program stops the node. After a signal it serves on
+// for node_config::stop_delay and stop_quorum_timeout. Then it hands over the leaderships, closes
+// the files and returns. If the node fails, it exits with code 1, since CAF 0.17 ignores what
+// `caf_main` returns.
 //
 // Meanwhile it reloads the certificates on SIGHUP, and tells systemd when the process is ready,
 // alive and stopping. It raises the soft limit of file descriptors to the hard one. The signals get
@@ -38,11 +39,13 @@ void run_until_stopped(const group_host& host, const service_hooks& hooks = {});
 
 // Prints the error to stderr, and exits with code 1 at once.
 [[noreturn]] void exit_with_error(const absl::Status& why);
+// The same, but with code 2 if a restart cannot help: an option is wrong, or the data is refused.
+[[noreturn]] void exit_without_start(const absl::Status& why);
 
 // For the start of a program.
 template <class T>
 T value_or_exit(absl::StatusOr<T> result) {
-  if (!result.ok()) exit_with_error(result.status());
+  if (!result.ok()) exit_without_start(result.status());
   return *std::move(result);
 }
 

@@ -10,6 +10,7 @@
 #include "actors/entities/tasks/task_runner.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/kind_monitor.h"
+#include "actors/operations/service/startup.h"
 #include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/connect.h"
@@ -138,6 +139,7 @@ absl::Status create_shards(const group_host& host, const actor_description& what
 
 absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_options* options,
                                       const actor_description& what, size_t shards) {
+  const service::startup starting;
   TROUPE_TRY_LET(auto managed, options != nullptr ? *options : options_of(system.config()));
   managed.management.is_on = true;
   const auto has_shards = std::make_shared<std::atomic<bool>>(false);
@@ -148,8 +150,11 @@ absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_op
   };
   TROUPE_TRY_LET(auto host, start_group_host(system, managed, {kind_of(what)}));
   absl::Status made;
-  while (absl::IsUnavailable(made = create_shards(host, what, shards)))
-    TROUPE_EVENT(warn) << "the shards wait for the other hosts: " << made.message();
+  while (absl::IsUnavailable(made = create_shards(host, what, shards))) {
+    const auto why = absl::StrCat("the shards wait for the other hosts: ", made.message());
+    TROUPE_EVENT(warn) << why;
+    service::startup::report_waiting(why);
+  }
   TROUPE_TRY(made);
   *has_shards = true;
   return host;

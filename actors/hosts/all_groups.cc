@@ -1,7 +1,10 @@
 #include "actors/hosts/all_groups.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/hosts/last_announcement.h"
 
 namespace troupe {
 namespace {
@@ -54,6 +57,23 @@ std::string why_needed(const all_groups& s, node_id host) {
   return absl::StrCat(count, " of ", s.groups.size(), " groups have no quorum without host ",
                       host.value, ": ", absl::StrJoin(named, ", "),
                       count > max_named ? ", ..." : "");
+}
+
+std::set<std::string> groups_down_everywhere(const all_groups& s) {
+  std::set<std::string> down;
+  bool has_service = false;
+  for (const auto& [name, group] : s.groups) {
+    const auto serves = [&survey = group](const auto& entry) {
+      const auto* r = survey.at(entry.first);
+      return r != nullptr && r->failure().empty() && r->obstacle().empty() &&
+             members_in(*r).is_voter(entry.first);
+    };
+    if (std::ranges::any_of(group.replies, serves))
+      has_service |= name != system_group;
+    else
+      down.insert(name);
+  }
+  return has_service ? down : std::set<std::string>();
 }
 
 }  // namespace troupe

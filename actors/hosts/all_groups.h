@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,5 +23,9 @@ all_groups survey_all(group_admin admin);
 
 // Empty if each group in which that host votes keeps its quorum without it.
 std::string why_needed(const all_groups& s, node_id host);
+
+// The groups that serve at no host that has answered. None if no group of the program serves at
+// all: the host that has asked is of no use then, and may be cut off from the leaders.
+std::set<std::string> groups_down_everywhere(const all_groups& s);
 
 }  // namespace troupe

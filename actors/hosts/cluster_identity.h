@@ -9,10 +9,12 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "proto/ids.h"
+#include "troupe/proto/host.pb.h"
 
 namespace troupe {
 
@@ -56,11 +58,22 @@ class cluster_identity {
     return stranger_;
   }
 
+  void set_standing(proto::Standing standing) {
+    const std::lock_guard lock(mutex_);
+    standing_ = std::move(standing);
+  }
+  // Nothing unless the host has `join`.
+  std::optional<proto::Standing> standing() const {
+    const std::lock_guard lock(mutex_);
+    return standing_;
+  }
+
  private:
   const options options_;
   std::atomic<uint64_t> id_;
   mutable std::mutex mutex_;
   std::string stranger_;
+  std::optional<proto::Standing> standing_;
 };
 
 }  // namespace troupe

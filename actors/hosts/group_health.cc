@@ -71,24 +71,31 @@ group_health assess_replica(const metrics& m, bool is_founder, const host_facts&
           .applied = m.applied,
           .lag = lag_of(m),
           .is_stalled = stalled_for >= max_ready_stall,
-          .own_problem = own_problem(m)};
+          .own_problem = own_problem(m),
+          .is_running = m.life == node_life::running && !m.restoring};
 }
 
 bool is_worse(const group_health& a, const group_health& b) {
   return std::tie(a.state, b.lag, a.name) < std::tie(b.state, a.lag, b.name);
 }
 
-std::string host_readiness::update(const std::vector<group_health>& groups, instant now) {
+std::string host_readiness::update(const std::vector<group_health>& groups, instant now,
+                                   const std::optional<group_names>& down_everywhere) {
   const auto before = std::exchange(down_since_, {});
   const group_health* worst = nullptr;
   size_t count = 0;
   for (const auto& g : groups) {
     if (g.state > group_state::unavailable) continue;
     const auto since = down_since_[g.name] = before.contains(g.name) ? before.at(g.name) : now;
+    const bool has_lasted = now - since >= max_ready_stall;
+    const bool is_down_everywhere =
+        g.is_running && down_everywhere && down_everywhere->contains(g.name);
     // Once the host has been ready, a short outage does not count, or any election would make the
-    // whole host unready.
-    const bool counts_at_once = g.state == group_state::failed || g.is_stalled || !was_ready_;
-    if (!counts_at_once && now - since < max_ready_stall) continue;
+    // whole host unready. Until then it does, since the host may not have reached all others yet.
+    const bool is_short = !has_lasted && !(g.is_stalled && down_everywhere);
+    const bool is_excused =
+        was_ready_ ? is_short || is_down_everywhere : has_lasted && is_down_everywhere;
+    if (is_excused && g.state != group_state::failed) continue;
     ++count;
     if (worst == nullptr || is_worse(g, *worst)) worst = &g;
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -27,6 +28,7 @@ struct group_health {
   uint64_t lag = 0;
   bool is_stalled = false;
   std::string own_problem = {};  // what would degrade it even if all other members were well
+  bool is_running = false;       // it has started, and loads no snapshot
 };
 
 struct host_facts {
@@ -43,10 +45,15 @@ bool is_worse(const group_health& a, const group_health& b);
 
 // A host becomes ready when none of its replicas is failed or unavailable. Among thousands of
 // groups one is often between two leaders, so from then on `unavailable` counts only when it lasts.
+// A group that serves at no host does not count: another host could do no better for its clients.
 class host_readiness {
  public:
-  // Returns why the host is not ready, or an empty text.
-  std::string update(const std::vector<group_health>& groups, instant now);
+  using group_names = std::set<std::string>;
+
+  // Returns why the host is not ready, or an empty text. `down_everywhere` has no value while the
+  // other hosts have not answered yet.
+  std::string update(const std::vector<group_health>& groups, instant now,
+                     const std::optional<group_names>& down_everywhere = group_names());
 
  private:
   bool was_ready_ = false;

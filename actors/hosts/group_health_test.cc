@@ -54,6 +54,21 @@ TEST_F(group_health_test, a_ready_host_stays_ready_through_an_election_but_not_t
   EXPECT_NE(unready_after(1s), "");
 }
 
+TEST_F(group_health_test, a_group_that_serves_nowhere_keeps_no_host_from_being_ready) {
+  const auto unready_in_outage = [&](duration time) {
+    return readiness_.update({assess()}, host_.now += time, host_readiness::group_names{"orders"});
+  };
+  m_.leader = {};
+  EXPECT_NE(unready_in_outage(0s), "") << "it may not have reached all hosts yet";
+  EXPECT_EQ(unready_in_outage(3s), "");
+  EXPECT_EQ(unready_in_outage(1h), "");
+  EXPECT_NE(unready_after(1s), "") << "the group serves at another host";
+  m_.life = node_life::starting;
+  EXPECT_NE(unready_in_outage(1s), "");
+  m_.life = node_life::failed;
+  EXPECT_NE(unready_in_outage(1s), "");
+}
+
 TEST_F(group_health_test, a_failed_replica_counts_at_once) {
   ASSERT_EQ(unready_after(0s), "");
   m_.life = node_life::failed;

@@ -18,6 +18,9 @@
 
 namespace troupe {
 
+// How far a host has come with its turn to stop (start/stop_turn.h).
+enum class stop_turn : uint8_t { not_wanted, wanted, claimed };
+
 struct host_context {
   host_context(const core::timing& timing, const host_budgets& budgets)
       : load(timing, budgets), pulses(timing) {}
@@ -28,6 +31,7 @@ struct host_context {
   handler_holds holds;
   const std::shared_ptr<worker_board> workers = std::make_shared<worker_board>();
   std::atomic<bool> stopping = false;  // the host accepts no further leaderships
+  std::atomic<stop_turn> turn = stop_turn::not_wanted;
   // The coordinator writes these two for host_vitals.
   std::atomic<bool> disk_hangs = false;
   std::atomic<instant> next_pulse = instant::max();

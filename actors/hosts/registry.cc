@@ -101,7 +101,11 @@ void registry::describe_host(proto::HostReply& reply) const {
   for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
   reply.set_cluster_map_id(options_.links->identity()->cluster_map_id());
   reply.set_disk_full(options_.host->load.disk_full);
-  reply.set_is_stopping(options_.host->stopping);
+  const stop_turn turn = options_.host->turn;
+  reply.set_is_stopping(options_.host->stopping || turn == stop_turn::claimed);
+  reply.set_is_leaving(turn != stop_turn::not_wanted);
+  if (auto standing = options_.links->identity()->standing())
+    *reply.mutable_standing() = *std::move(standing);
   options_.others.describe(reply);
 }
 

@@ -36,7 +36,7 @@ class PortTest(unittest.TestCase):
                 ('actor', f'tls-cert={short}', 'goes with api-tls-key'),
                 ('vault', 'max-connections=1', 'no type of this program has `public_messages`')):
             host, = hosts.make(self, kind, 1, '--troupe.api-' + flag)
-            self.assertEqual(host.start().end(), 1)
+            self.assertEqual(host.start().end(), 2)
             self.assertIn(words, host.log())
             self.assertNotIn('secret', host.log())
 

@@ -3,7 +3,9 @@
 import json
 import pathlib
 import re
+import select
 import signal
+import socket
 import subprocess
 import unittest
 
@@ -23,10 +25,17 @@ def runs(member):
     return member.process.poll() is None
 
 
+def pings(member):
+    """Whether a new ping comes within a second."""
+    while select.select([member.manager], [], [], 0)[0]:
+        member.manager.recv(99)
+    return bool(select.select([member.manager], [], [], 1)[0])
+
+
 class Cluster(unittest.TestCase):
     KIND = ()
 
-    def found(self, size):
+    def found(self, size, watched=False):
         port = nodes.free_ports(2 * size)
         cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(size))
         self.members = [programs.Member(self, PROGRAM, i + 1, port + i,
@@ -34,10 +43,17 @@ class Cluster(unittest.TestCase):
                                         f'--troupe.http-address=127.0.0.1:{port + size + i}')
                         for i in range(size)]
         for member in self.members:
-            self.start(member)
+            self.start(member, *(self.watch(member) if watched else []))
         self.assertEqual(self.members[0].ask('take ann'), '0')
         ctl.do(self.members[0], 'health')
         return self.members[0]
+
+    def watch(self, member):
+        """Returns the variables by which systemd asks for pings."""
+        member.manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        member.manager.bind('')
+        return [f'NOTIFY_SOCKET=@{member.manager.getsockname()[1:].decode()}',
+                'WATCHDOG_USEC=600000']
 
     def start(self, member, *edits):
         own = member.command[member.command.index(PROGRAM):]
@@ -54,7 +70,7 @@ class Cluster(unittest.TestCase):
                 self.assertNotRegex(str(pages.get(member.raft_port + 3, path)), r'\bann\b', path)
 
     def assert_one_node_hangs(self, request, named):
-        first = self.found(3)
+        first = self.found(3, watched=True)
         first.tell(request)
         ctl.run(first.raft_port, *(['--group=entities-0'] if self.KIND else []), 'transfer')
         nodes.await_until('the refusal', lambda: REFUSED in first.lines[-1], 90)
@@ -63,6 +79,8 @@ class Cluster(unittest.TestCase):
         self.assertEqual([m.ask('add ann') for m in self.members], ['1', '2', '3'])
         self.assertIn('hangs in', ctl.run(first.raft_port, 'health', timeout=30)[1])
         self.assert_no_page_has_the_key()
+        nodes.await_until('the watchdog', lambda: all(
+            pings(m) != (m is hung) for m in self.members), 60)
         self.assertEqual(hung.end(), 1)
 
     def await_one_crash(self, named):

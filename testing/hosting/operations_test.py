@@ -158,7 +158,7 @@ class OperationsTest(unittest.TestCase):
                                ('skip-entries=7', 'GROUP:INDEX'), ('voter=false', 'not for a')):
                 with self.subTest(flag):
                     host = depots.Host(self, 1, nodes.free_ports(3), f'--troupe.{flag}').start()
-                    self.assertEqual(host.end(), 1)
+                    self.assertEqual(host.end(), 2)
                     self.assertIn(said, host.log())
 
 

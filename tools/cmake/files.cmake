@@ -105,7 +105,8 @@ set(troupe_library_units
     actors/hosts/client/known_servers.cc
     actors/hosts/client/link_pool.cc"
   "actors/hosts/monitoring/host_metrics.cc
-    actors/hosts/monitoring/host_pages.cc"
+    actors/hosts/monitoring/host_pages.cc
+    actors/hosts/monitoring/outage_watch.cc"
   "actors/hosts/placement/announcement_json.cc
     actors/hosts/placement/announcer.cc
     actors/hosts/placement/cluster_map_machine.cc
@@ -124,8 +125,11 @@ set(troupe_library_units
     actors/hosts/start/host.cc
     actors/hosts/start/host_join.cc
     actors/hosts/start/join_scanner.cc
+    actors/hosts/start/join_watch.cc
     actors/hosts/start/member_replay.cc
     actors/hosts/start/program_check.cc
+    actors/hosts/start/rivalry.cc
+    actors/hosts/start/stop_turn.cc
     actors/hosts/start/waiting_room.cc"
   "actors/network/admission.cc
     actors/network/basp.cc
@@ -191,6 +195,7 @@ set(troupe_library_units
     actors/operations/otlp/protocol.cc"
   "actors/operations/service/run.cc
     actors/operations/service/service_manager.cc
+    actors/operations/service/startup.cc
     actors/operations/service/stop_signals.cc"
   "actors/operations/start/member.cc
     actors/operations/start/restore.cc"
@@ -701,6 +706,7 @@ set(troupe_headers
   "actors/hosts/known_hosts.h"
   "actors/hosts/last_announcement.h"
   "actors/hosts/leader_balance.h"
+  "actors/hosts/monitoring/outage_watch.h"
   "actors/hosts/move_rules.h"
   "actors/hosts/name_reservations.h"
   "actors/hosts/placement/announcement_json.h"
@@ -727,8 +733,11 @@ set(troupe_headers
   "actors/hosts/start/founding.h"
   "actors/hosts/start/host_join.h"
   "actors/hosts/start/join_scanner.h"
+  "actors/hosts/start/join_watch.h"
   "actors/hosts/start/member_replay.h"
   "actors/hosts/start/program_check.h"
+  "actors/hosts/start/rivalry.h"
+  "actors/hosts/start/stop_turn.h"
   "actors/hosts/start/waiting_room.h"
   "actors/hosts/wake_queue.h"
   "actors/hosts/worker_board.h"
@@ -800,6 +809,7 @@ set(troupe_headers
   "actors/operations/service/periodic.h"
   "actors/operations/service/run.h"
   "actors/operations/service/service_manager.h"
+  "actors/operations/service/startup.h"
   "actors/operations/service/stop_signals.h"
   "actors/operations/start/common_steps.h"
   "actors/operations/status/json_text.h"

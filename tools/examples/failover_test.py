@@ -169,7 +169,7 @@ class FailoverTest(unittest.TestCase):
                 (['--troupe.data-dir=d', '--troupe.address=a:1', '--troupe.tls-ca=x'], 'tls: ')):
             done = subprocess.run(['tools/examples/bank', *flags], capture_output=True, text=True,
                                   stdin=subprocess.DEVNULL, timeout=60, check=False)
-            self.assertEqual(done.returncode, 1)
+            self.assertEqual(done.returncode, 2)
             self.assertIn(words, done.stderr)
 
     def test_the_bank_has_at_most_40_lines(self):

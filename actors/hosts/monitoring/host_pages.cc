@@ -8,6 +8,7 @@
 #include "actors/hosts/group_health.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/kind_monitor.h"
+#include "actors/hosts/monitoring/outage_watch.h"
 #include "actors/hosts/placement/announcement_json.h"
 #include "actors/operations/monitoring/last_lines.h"
 #include "actors/operations/monitoring/page_content.h"
@@ -82,6 +83,7 @@ class host_source final : public page_source {
 
   // Time is counted in calls, as in stall_detector.
   void look_for_stalls() override {
+    if (has_outage()) current();  // so that a rare probe gets a recent answer
     const auto v = vitals();
     const std::lock_guard lock(stalls_mutex_);
     const bool is_same = std::exchange(next_pulse_, v.next_pulse) == v.next_pulse;
@@ -150,6 +152,11 @@ class host_source final : public page_source {
     return "";
   }
 
+  bool has_outage() {
+    const std::lock_guard lock(survey_mutex_);
+    return outages_.is_active();
+  }
+
   // Reading thousands of boards takes milliseconds, so all requests of a moment share one survey.
   std::shared_ptr<const survey> current() {
     const std::lock_guard lock(survey_mutex_);
@@ -174,12 +181,15 @@ class host_source final : public page_source {
   }
 
   std::string judge_readiness(const group_host& host, const survey& s) {
+    const auto& parts = host_vitals::parts_of(host);
+    const auto down_everywhere = outages_.update(
+        parts, std::ranges::count(s.groups, group_state::unavailable, &group_health::state) != 0);
     if (s.disk.full) return "the disk is full";
-    if (auto why = host_vitals::parts_of(host).why_unplaced(); !why.empty()) return why;
+    if (auto why = parts.why_unplaced(); !why.empty()) return why;
     if (s.groups.empty() && 2 * s.answering.size() <= s.hosts.size())
       return absl::StrCat("it has no group, and only ", s.answering.size(), " of ", s.hosts.size(),
                           " hosts answer");
-    return readiness_.update(s.groups, s.at);
+    return readiness_.update(s.groups, s.at, down_everywhere);
   }
 
   json describe(std::string_view name_part, size_t max_groups, const std::string& unready) {
@@ -217,6 +227,7 @@ class host_source final : public page_source {
 
   std::mutex survey_mutex_;
   host_readiness readiness_;
+  outage_watch outages_;
   std::shared_ptr<const survey> survey_ = std::make_shared<survey>();
 };
 

@@ -125,6 +125,24 @@ TEST_F(cluster_reader_test, a_host_may_stop_only_while_the_other_voters_serve) {
   EXPECT_FALSE(may_stop(2));
 }
 
+TEST_F(cluster_reader_test, a_group_is_down_everywhere_only_beside_another_that_serves) {
+  const auto down = [this] { return groups_down_everywhere(by_group(known_, survey_, {})); };
+  const auto obstruct = [this](uint64_t host) {
+    survey_.replies.at(node_id(host)).mutable_replicas(0)->set_obstacle("no leader is known");
+  };
+  auto& first = survey_.replies.at(node_id(1));
+  const auto name = first.replicas(0).group().name();
+  auto& other = *first.add_replicas() = first.replicas(0);
+  other.mutable_group()->set_name("other");
+  obstruct(1);
+  obstruct(2);
+  EXPECT_TRUE(down().empty());
+  obstruct(3);
+  EXPECT_EQ(down(), std::set{name});
+  other.mutable_group()->set_name(system_group);
+  EXPECT_TRUE(down().empty());
+}
+
 TEST(cluster_map_test, a_record_of_the_planner_overwrites_no_wish_that_it_has_not_seen) {
   proto::ClusterMap cluster_map;
   proto::ClusterMapCommand records, wish;

@@ -83,6 +83,8 @@ std::string host_parts::why_unfounded() const {
 }
 
 std::string host_parts::why_unplaced() const {
+  const auto standing = links->identity()->standing();
+  if (standing && !standing->why_yielding().empty()) return standing->why_yielding();
   const auto why = why_unfounded();
   return why.empty() && announcement ? announcement->why_unready() : why;
 }

@@ -33,7 +33,7 @@ struct host_parts {
   uint64_t own_or_new_cluster_id() const;
   // Why the host cannot create the program's groups yet; empty: it can.
   std::string why_unfounded() const;
-  // That, or last_announcement::why_unready.
+  // That, last_announcement::why_unready, or why the host yields to another cluster.
   std::string why_unplaced() const;
 
   caf::actor_system* system = nullptr;

@@ -1,10 +1,31 @@
 #include "actors/hosts/start/founding.h"
 
 #include <algorithm>
+#include <vector>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 
 namespace troupe {
+
+// A pod of a StatefulSet has the address NAME-ORDINAL.SERVICE.NAMESPACE.svc, and perhaps a domain.
+bool founding::is_later_pod(const std::string& address) const {
+  const std::vector<std::string> labels = absl::StrSplit(address, absl::ByAnyChar(".:"));
+  if (expected_ == 0 || labels.size() < 4 || labels[3] != "svc") return false;
+  const auto dash = labels[0].rfind('-');
+  uint64_t ordinal = 0;
+  return dash != std::string::npos && absl::SimpleAtoi(labels[0].substr(dash + 1), &ordinal) &&
+         ordinal >= expected_;
+}
+
+// A later pod that has chosen itself has had an order.
+void founding::leave_out_later_pods(meeting& met) const {
+  const auto is_left_out = [this](const auto& entry) {
+    return is_later_pod(entry.first) && entry.second != entry.first;
+  };
+  met.addresses -= std::min(met.addresses, std::erase_if(met.choices, is_left_out));
+}
 
 void founding::on_cluster_seen() {
   has_seen_cluster_ = true;
@@ -17,6 +38,10 @@ founding::verdict founding::on_meeting(meeting met) {
     return {.why_not =
                 "the hosts that had a cluster do not answer any more; if it is gone, run "
                 "`ctl init`"};
+  if (is_later_pod(address_) && !is_ordered_)
+    return {.why_not = absl::StrCat("no host of `join` has a cluster, and only the pods 0 to ",
+                                    expected_ - 1, " found one without `ctl init`")};
+  leave_out_later_pods(met);
   const bool was_candidate = choice_ == address_;
   met.choices[address_] = choice_;
   // An order overrides the choice of a founder that does not answer.

@@ -3,6 +3,10 @@
 // Each host chooses a founder, and tells whoever asks. A host founds the cluster when enough have
 // chosen it, and the others then join. A host keeps its choice for as long as that founder may have
 // acted on it. So two founders would need the same host's choice, and there is only one.
+//
+// The name of a Service does not list pods that are pending, so new pods may take themselves for a
+// majority. Therefore only the first `expected` pods of a StatefulSet count: while one of them has
+// its volume, no others found a cluster.
 #pragma once
 
 #include <map>
@@ -38,6 +42,8 @@ class founding {
   verdict on_meeting(meeting met);
 
  private:
+  bool is_later_pod(const std::string& address) const;
+  void leave_out_later_pods(meeting& met) const;
   size_t needed_hosts(const meeting& met) const;
   void choose(const meeting& met);
   bool is_elected_founder(const meeting& met, bool was_candidate) const;

@@ -2,6 +2,7 @@
 #include "actors/hosts/start/founding.h"
 
 #include <random>
+#include <set>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -63,6 +64,33 @@ TEST(founding_test, only_an_order_replaces_a_founder_that_has_fallen_silent) {
 TEST(founding_test, too_few_hosts_and_hosts_without_an_order_found_nothing) {
   EXPECT_EQ(founders_after(1, 2, 3, 0), 0U);
   EXPECT_EQ(founders_after(1, 5, 0, 0), 0U);
+}
+
+// Lets these pods of a StatefulSet meet, and returns how many found a cluster.
+size_t founding_pods(const std::vector<int>& ordinals, size_t expected, int ordered = -1) {
+  std::map<std::string, founding> pods;
+  for (const int n : ordinals) {
+    const auto address = "my-app-" + std::to_string(n) + ".my-app.shop.svc:7101";
+    auto& pod = pods.try_emplace(address, address, expected).first->second;
+    if (n == ordered) pod.on_order();
+  }
+  std::set<std::string> founders;
+  for (int round = 0; round < 5; ++round) {
+    for (auto& [address, pod] : pods) {
+      founding::meeting met{.addresses = pods.size()};
+      for (const auto& [other, rules] : pods) met.choices[other] = rules.choice();
+      if (pod.on_meeting(met).founds) founders.insert(address);
+    }
+  }
+  return founders.size();
+}
+
+TEST(founding_test, pods_that_were_added_found_no_cluster_while_one_of_the_first_is_pending) {
+  EXPECT_EQ(founding_pods({4, 5, 6}, 3), 0U);
+  EXPECT_EQ(founding_pods({1, 2, 3, 4, 5, 6}, 3), 0U);
+  EXPECT_EQ(founding_pods({0, 1, 2}, 3), 1U);
+  EXPECT_EQ(founding_pods({0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, 3), 1U);
+  EXPECT_EQ(founding_pods({1, 2, 3}, 3, /*ordered=*/3), 1U);
 }
 
 TEST(founding_test, a_host_that_has_seen_a_cluster_founds_another_only_on_an_order) {

@@ -5,10 +5,13 @@
 #include "actors/group_host.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/start/host_join.h"
+#include "actors/hosts/start/join_watch.h"
 #include "actors/hosts/start/program_check.h"
+#include "actors/hosts/start/stop_turn.h"
 #include "actors/operations/api/api_port.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/service/run.h"
+#include "actors/operations/service/startup.h"
 #include "actors/operations/start/common_steps.h"
 #include "storage/try.h"
 
@@ -25,6 +28,8 @@ absl::Status check_host_options(const member_options& options) {
     return check_addresses("join", split_list(options.join), options.network);
   if (options.management.expect_hosts != 0)
     return absl::InvalidArgumentError("expect-hosts: needs join");
+  if (options.management.undrain_on_start)
+    return absl::InvalidArgumentError("undrain-on-start: needs join");
   return absl::OkStatus();
 }
 
@@ -50,6 +55,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             const member_options& options,
                                             std::vector<group_kind> kinds) {
   if (!options.check_against.empty()) exit_with(check_host_program(system, options, kinds));
+  const service::startup starting;
   TROUPE_TRY(prepare_start(system, options));
   TROUPE_TRY(check_host_options(options));
   TROUPE_TRY_LET(auto place, place_of(options));
@@ -70,12 +76,14 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   std::optional<waiting_room> room(o.address);
   if (place.http) TROUPE_TRY(room->open_probes(*place.http));
   duration wait_for_port{};
+  uint64_t founded_at = 0;
   if (options.join.empty()) {
     TROUPE_TRY_LET(o.storage,
                    storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
   } else {
     TROUPE_TRY_LET(auto joined, join_hosts(system, options, place, how, *room));
     if (joined.has_used_raft_port) wait_for_port = std::chrono::seconds(10);
+    founded_at = joined.founded_at;
     o.id = joined.id;
     o.storage = std::move(joined.storage);
     o.cluster.clear();
@@ -84,25 +92,29 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
   auto ready = api ? serve_api(host, *api) : absl::OkStatus();
+  if (ready.ok() && !options.join.empty()) ready = watch_join(host, options, how, founded_at);
   room.reset();
   if (ready.ok() && place.http)
     ready = serve_pages(host, options.pages, *place.http, certificates.tls);
   if (ready.ok()) ready = publish_within(wait_for_port, host, place.listen, how, options.network);
-  if (ready.ok() && !options.join.empty())
-    ready = keep_in_touch(host_vitals::parts_of(host), options, how);
   if (ready.ok()) return host;
   host.shutdown(std::chrono::seconds(10));
   return ready;
 }
 
 void run_until_stopped(const group_host& host, const service_hooks& hooks) {
+  auto is_healthy = health_check_of(host);
   const auto answers = [&](duration timeout) {
-    return host_vitals::of(host).next_pulse > std::chrono::steady_clock::now() - timeout;
+    return host_vitals::of(host).next_pulse > std::chrono::steady_clock::now() - timeout &&
+           is_healthy();
   };
-  service::run({caf::actor_cast<caf::actor>(host.server()), answers,
-                [&] { return host_vitals::of(host).failure; },
-                [&] { return group_host(host).shutdown(service::shutdown_timeout); }},
-               hooks);
+  const auto& config = host.config();
+  service::run(
+      {caf::actor_cast<caf::actor>(host.server()), answers,
+       [&] { return host_vitals::of(host).failure; },
+       [&] { return group_host(host).shutdown(service::shutdown_timeout); }, config.stop_delay,
+       [&] { await_turn_to_stop(host_vitals::parts_of(host), config.stop_quorum_timeout); }},
+      hooks);
 }
 
 }  // namespace troupe

@@ -9,9 +9,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "actors/hosts/client/ask_any_server.h"
 #include "actors/hosts/known_hosts.h"
-#include "actors/hosts/placement/announcement_json.h"
+#include "actors/hosts/last_announcement.h"
 #include "actors/hosts/routing.h"
 #include "actors/hosts/start/founding.h"
 #include "actors/hosts/start/join_scanner.h"
@@ -29,6 +30,7 @@ class newcomer {
   struct admission {
     node_id id;
     proto::ClusterMap cluster_map;
+    uint64_t founded_at = 0;  // as in proto::Standing
   };
 
   // `id` is 0 unless an earlier start has written one into the data directory.
@@ -59,19 +61,24 @@ class newcomer {
  private:
   absl::StatusOr<admission> try_to_found(const join_scanner::answers& found) {
     founding::meeting met{.addresses = found.addresses};
-    for (const auto& [address, reply] : found.newcomers)
-      met.choices[address] = reply.newcomer().founder();
+    for (const auto& host : found.newcomers)
+      met.choices[host.address] = host.reply.newcomer().founder();
     if (const auto verdict = founding_.on_meeting(std::move(met)); !verdict.founds)
       return absl::UnavailableError(verdict.why_not);
     TROUPE_EVENT(info) << "this host founds a new cluster";
-    return admission{id_ ? id_ : node_id(1), cluster_map_with_id(storage::draw_incarnation())};
+    return admission{id_ ? id_ : node_id(1), cluster_map_with_id(storage::draw_incarnation()),
+                     static_cast<uint64_t>(absl::ToUnixMillis(absl::Now()))};
   }
 
   absl::StatusOr<admission> try_to_join(const join_scanner::answers& found) {
     founding_.on_cluster_seen();
     std::map<uint64_t, std::string> clusters;
-    for (const auto& [address, reply] : found.hosts)
-      if (reply.cluster_map_id() != 0) clusters.emplace(reply.cluster_map_id(), address);
+    uint64_t founded_at = 0;
+    for (const auto& host : found.hosts) {
+      if (host.reply.cluster_map_id() == 0) continue;
+      clusters.emplace(host.reply.cluster_map_id(), host.address);
+      founded_at = std::max(founded_at, host.reply.standing().founded_at());
+    }
     if (clusters.empty())
       return absl::UnavailableError(
           "the hosts of `join` lack manage-hosts, or have not founded their cluster");
@@ -84,7 +91,7 @@ class newcomer {
     for (const auto& host : cluster_map.hosts())
       if (id_ ? host.id() == id_.value && host.address() == entry_.address()
               : host.join_token() == entry_.join_token())
-        return admission{node_id(host.id()), cluster_map};
+        return admission{node_id(host.id()), cluster_map, founded_at};
     if (!id_)
       return absl::FailedPreconditionError(
           "join: the address or the zone is too long, or the list of hosts is full");
@@ -97,8 +104,8 @@ class newcomer {
   absl::StatusOr<proto::ClusterMap> ask_system_group(const join_scanner::answers& found,
                                                      uint64_t cluster_map_id) {
     const auto before = std::exchange(links_, {});  // keeps those open that are still needed
-    for (const auto& [address, reply] : found.hosts)
-      for (const auto& host : reply.hosts()) links_.insert(pool_.open(host.address()));
+    for (const auto& asked : found.hosts)
+      for (const auto& host : asked.reply.hosts()) links_.insert(pool_.open(host.address()));
     std::vector<peer_actor> servers;
     servers.reserve(links_.size());
     for (const auto& link : links_) servers.push_back(link->actor());
@@ -139,27 +146,6 @@ class newcomer {
   proto::ClusterMap::Host entry_;
 };
 
-bool hears_planner(const planning::host_parts& host) {
-  return !planning::is_outdated(
-      host.announcement->get(host.threads->now()).value_or(proto::Announcement()));
-}
-
-// A link is enough: the host sends pulses over it, and so both sides learn of each other.
-void search_until_found(const planning::host_parts& host, join_scanner scanner) {
-  std::map<node_id, host_links::link_ptr> found;
-  bool has_warned = false;
-  do {
-    const auto own = host.links->identity()->cluster_map_id();
-    for (const auto& [address, reply] : scanner.scan().hosts) {
-      if (const node_id id(reply.id()); own == 0 || reply.cluster_map_id() == own)
-        found[id] = host.links->to(id, address);
-      else if (!std::exchange(has_warned, true))
-        TROUPE_EVENT(warn)
-            << "`join` leads to a host of another cluster than that of this data directory";
-    }
-  } while (!host.exits.await(std::chrono::seconds(1)) && !hears_planner(host));
-}
-
 }  // namespace
 
 absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_options& options,
@@ -176,6 +162,7 @@ absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_o
     TROUPE_TRY_LET(joined.storage, open(joined.id));
     TROUPE_TRY_LET(record, read_host_record(*joined.storage));
     TROUPE_TRY_LET(const auto catalog, joined.storage->catalog());
+    joined.founded_at = record.founded_at();
     // A start without management leaves groups and no list.
     if (record.has_cluster_map() || !catalog.empty()) return joined;
   } else if (options.id != member_options().id) {
@@ -192,17 +179,9 @@ absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_o
     TROUPE_TRY_LET(joined.storage, open(admitted.id));
   }
   *record.mutable_cluster_map() = std::move(admitted.cluster_map);
+  record.set_founded_at(admitted.founded_at);
   TROUPE_TRY(joined.storage->put_host_record(record.SerializeAsString()));
-  return joined_host{admitted.id, joined.storage, /*has_used_raft_port=*/true};
-}
-
-absl::Status keep_in_touch(const planning::host_parts& host, const member_options& options,
-                           const security& how) {
-  const member_options where{.join = options.join, .network = options.network};
-  return host.threads->launch(*host.system, "troupe.join", [host, where, how] {
-    while (!host.exits.await(std::chrono::seconds(2)))
-      if (!hears_planner(host)) search_until_found(host, {*host.system, where, how});
-  });
+  return joined_host{admitted.id, joined.storage, /*has_used_raft_port=*/true, admitted.founded_at};
 }
 
 }  // namespace troupe

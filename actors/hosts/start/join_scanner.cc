@@ -37,11 +37,11 @@ addresses_by_family by_family(const name_lookup::addresses& resolved, uint16_t p
 }
 
 // Returns false if the answer is that of no host.
-bool add_answer(const admin_reply& got, join_scanner::answers& into) {
+bool add_answer(const std::string& dialed, const admin_reply& got, join_scanner::answers& into) {
   proto::HostReply reply;
   if (!reply.ParseFromString(got.bytes)) return false;
-  if (reply.has_newcomer()) into.newcomers.push_back({reply.newcomer().address(), reply});
-  if (reply.id() != 0) into.hosts.push_back({own_address_in(reply), reply});
+  if (reply.has_newcomer()) into.newcomers.push_back({reply.newcomer().address(), reply, dialed});
+  if (reply.id() != 0) into.hosts.push_back({own_address_in(reply), reply, dialed});
   return reply.has_newcomer() || reply.id() != 0;
 }
 
@@ -57,10 +57,10 @@ join_scanner::join_scanner(caf::actor_system& system, const member_options& opti
 }
 
 // A new link needs a moment to connect.
-join_scanner::answers join_scanner::scan() {
+join_scanner::answers join_scanner::scan(const std::set<std::string>& skipped) {
   constexpr size_t max_failure_bytes = 1000;
   answers found;
-  open_links(found);
+  open_links(skipped, found);
   auto unanswered = links_;
   const auto deadline = std::chrono::steady_clock::now() + scan_timeout;
   const auto is_connecting = [](const auto& entry) { return entry.second->failure().empty(); };
@@ -77,7 +77,7 @@ join_scanner::answers join_scanner::scan() {
 }
 
 // A host may have an address in each family, and a name that does not resolve stands for one host.
-void join_scanner::open_links(answers& into) {
+void join_scanner::open_links(const std::set<std::string>& skipped, answers& into) {
   const auto before = std::exchange(links_, {});  // keeps those open that are still needed
   std::map<std::string, name_lookup> lookups;
   for (const auto& [entry, pool] : pools_)
@@ -86,12 +86,13 @@ void join_scanner::open_links(answers& into) {
   for (auto& [entry, pool] : pools_) {
     const auto name = lookups.contains(entry) ? parse_endpoint(entry) : std::nullopt;
     size_t count = 1;
-    if (!name) links_[entry] = pool.open(entry);
+    if (!name && !skipped.contains(entry)) links_[entry] = pool.open(entry);
     const auto families =
         name ? by_family(lookups.at(entry).await(&system_), name->port) : addresses_by_family();
     for (const auto& [family, addresses] : families) {
       count = std::max(count, addresses.size());
-      for (const auto& address : addresses) links_[address] = pool.open(address);
+      for (const auto& address : addresses)
+        if (!skipped.contains(address)) links_[address] = pool.open(address);
     }
     if (name && families.empty()) absl::StrAppend(&into.failures, "; ", entry, " does not resolve");
     into.addresses += count;
@@ -110,7 +111,7 @@ void join_scanner::ask(links& unanswered, answers& into) {
   for (auto& open : sent)
     open.second.receive(
         [&](const admin_reply& got) {
-          if (add_answer(got, into)) unanswered.erase(open.first);
+          if (add_answer(open.first, got, into)) unanswered.erase(open.first);
         },
         [](const caf::error&) {});
 }

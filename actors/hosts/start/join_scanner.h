@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ class join_scanner {
   struct answer {
     std::string address;  // as that host names itself
     proto::HostReply reply;
+    std::string dialed;  // the address at which it has answered
   };
   struct answers {
     std::vector<answer> hosts, newcomers;
@@ -25,13 +27,14 @@ class join_scanner {
 
   join_scanner(caf::actor_system& system, const member_options& options, security how);
 
-  // Resolves the names anew, and takes a few seconds at most beyond that.
-  answers scan();
+  // Resolves the names anew, and takes a few seconds at most beyond that. It does not ask at the
+  // addresses in `skipped`, which are as answer::dialed.
+  answers scan(const std::set<std::string>& skipped = {});
 
  private:
   using links = std::map<std::string, std::shared_ptr<link_pool::link>>;  // by address
 
-  void open_links(answers& into);
+  void open_links(const std::set<std::string>& skipped, answers& into);
   void ask(links& unanswered, answers& into);
 
   caf::actor_system& system_;

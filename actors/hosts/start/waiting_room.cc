@@ -8,6 +8,7 @@
 #include "actors/hosts/host_access.h"
 #include "actors/hosts/routing.h"
 #include "actors/network/listener.h"
+#include "actors/operations/service/startup.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "caf/event_based_actor.hpp"
 #include "storage/try.h"
@@ -85,8 +86,10 @@ absl::Status waiting_room::open_raft_port(caf::actor_system& system, const endpo
 }
 
 void waiting_room::show(const std::string& waits_for, const std::string& founder) {
-  if (waits_for != state_->get().waits_for())
+  if (waits_for != state_->get().waits_for()) {
     TROUPE_EVENT(info) << absl::Utf8SafeCHexEscape(waits_for);
+    service::startup::report_waiting(waits_for);
+  }
   const std::lock_guard lock(state_->mutex);
   state_->shown.set_waits_for(waits_for);
   state_->shown.set_founder(founder);

@@ -22,7 +22,8 @@ class waiting_room {
   absl::Status open_raft_port(caf::actor_system& system, const endpoint& at, const security& how,
                               const network_options& network);
 
-  // Each new reason is also logged. `founder` is as founding::choice.
+  // Each new reason is also logged, and told to the service manager.
+  // `founder` is as founding::choice.
   void show(const std::string& waits_for, const std::string& founder);
   // Whether `ctl init` has come since the last call.
   bool take_order();

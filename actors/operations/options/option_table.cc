@@ -176,6 +176,8 @@ std::vector<option> of_hosts(member_options& m) {
        hosts},
       {"replace_after", &m.management.replace_after,
        "with manage-hosts: replace a host or replica that is down for so long; at least 1s", hosts},
+      {"undrain_on_start", &m.management.undrain_on_start,
+       "with join: a drained host that starts without replicas ends its drain", hosts},
       {"entity_memory", &m.node.entity_memory,
        "refuse writes that add to the entities when those of this host take so much memory; 0: a "
        "third of what the machine, cgroup and rlimit allow",
@@ -229,6 +231,19 @@ std::vector<option> of_diagnosis(option_values& v) {
       {"longest_command", &c.longest_command,
        "extra time for slow handlers: a handler counts as hung after 10s plus twice this time",
        programs},
+  };
+}
+
+std::vector<option> of_stop(node_config& c) {
+  return {
+      {"stop_delay", &c.stop_delay,
+       "after SIGTERM, keep serving for so long while /readyz fails, so that load balancers can "
+       "follow",
+       programs},
+      {"stop_quorum_timeout", &c.stop_quorum_timeout,
+       "after stop-delay, wait at most so long until all groups keep their quorum without this "
+       "host",
+       hosts},
       {"stop_snapshot_timeout", &c.stop_snapshot_timeout,
        "for how long a clean stop waits for a last snapshot; 0: it takes none", programs},
   };
@@ -246,6 +261,7 @@ std::vector<section> option_table(option_values& values) {
           {"Limits", "sizing.md", of_limits(m.node.limits)},
           {"Snapshots and the log", "sizing.md#disk", of_snapshots(m.node)},
           {"Hosts of groups", "groups.md#what-the-groups-share", of_hosts(m)},
+          {"Stopping", "operating.md#run-until-sigterm", of_stop(m.node)},
           {"Upgrades", "upgrade.md#machine-versions", of_upgrades(values)},
           {"Monitoring and diagnosis", "monitoring.md", of_diagnosis(values)}};
 }

@@ -17,7 +17,9 @@
 #include "actors/network/certificate_watcher.h"
 #include "actors/operations/service/periodic.h"
 #include "actors/operations/status/resident_memory.h"
+#include "actors/protocol/edge/exits.h"
 #include "actors/raft.h"
+#include "storage/env/errors.h"
 
 namespace troupe {
 namespace service {
@@ -57,6 +59,13 @@ bool has_input() {
 void serve(const subject& what, const service_hooks& hooks, stop_signals& signals) {
   tell_service_manager("READY=1");
   await_stop(signals, what.answers, hooks.on_reload);
+  // Each step of the stop has its own deadline.
+  std::optional<watchdog> alive;
+  start_threads([&] { alive.emplace([](auto) { return true; }); }).IgnoreError();
+  if (stop_signals::is_stopping()) {
+    const bool has_exited = exits({what.root}).await(what.stop_delay);
+    if (!has_exited && what.await_turn) what.await_turn();
+  }
   if (hooks.on_stop && what.failure().empty()) hooks.on_stop();
   const bool has_closed = what.shut_down();
   if (const auto why = what.failure(); !why.empty()) exit_with_error(absl::AbortedError(why));
@@ -118,21 +127,14 @@ void run(const subject& what, const service_hooks& hooks) {
 
 }  // namespace service
 
-void run_until_stopped(const raft& node, const service_hooks& hooks) {
-  const auto failure = [&] {
-    const auto m = node.metrics();
-    if (m.failure == raft_errc::none) return std::string();
-    return m.failure_text.empty() ? std::string(to_string(m.failure)) : m.failure_text;
-  };
-  service::run(
-      {caf::actor_cast<caf::actor>(node.server()), std::bind_front(service::node_answers, node),
-       failure, [&] { return raft(node).shutdown(service::shutdown_timeout); }},
-      hooks);
-}
-
 void exit_with_error(const absl::Status& why) {
   std::cerr << why.ToString() + "\n";
   service::exit_now(1);
+}
+
+void exit_without_start(const absl::Status& why) {
+  std::cerr << why.ToString() + "\n";
+  service::exit_now(storage::is_final(why) ? 2 : 1);
 }
 
 }  // namespace troupe

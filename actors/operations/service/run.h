@@ -28,8 +28,10 @@ void await_stop(stop_signals& signals, watchdog::check answers,
 struct subject {
   caf::actor root;  // the service ends with it
   watchdog::check answers;
-  std::function<std::string()> failure;  // empty: it has not failed
-  std::function<bool()> shut_down;       // false: not in time
+  std::function<std::string()> failure;   // empty: it has not failed
+  std::function<bool()> shut_down;        // false: not in time
+  duration stop_delay = {};               // as in node_config
+  std::function<void()> await_turn = {};  // after that delay, blocks until it may stop
 };
 // As run_until_stopped.
 void run(const subject& what, const service_hooks& hooks);

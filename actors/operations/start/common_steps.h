@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -28,6 +29,16 @@ absl::Status serve_pages(const auto& node_or_host, status_page_options options,
   TROUPE_TRY_LET(const auto pages, status_pages::of(node_or_host, std::move(options)));
   const auto served = pages.serve(where).status();
   return {served.code(), served.ok() ? "" : absl::StrCat("http-address: ", served.message())};
+}
+
+// For the watchdog, so that systemd restarts what a probe of /healthz would. The pages have a
+// thread, so they are made only when the watchdog first asks.
+auto health_check_of(const auto& node_or_host) {
+  return [&node_or_host, pages = std::optional<status_pages>()]() mutable {
+    if (!pages)
+      if (auto made = status_pages::of(node_or_host); made.ok()) pages = *std::move(made);
+    return pages && pages->respond("/healthz").status == 200;
+  };
 }
 
 }  // namespace troupe

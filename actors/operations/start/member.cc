@@ -10,6 +10,8 @@
 #include "actors/network/greeter.h"
 #include "actors/operations/join/join.h"
 #include "actors/operations/join/member_list.h"
+#include "actors/operations/service/run.h"
+#include "actors/operations/service/startup.h"
 #include "actors/operations/start/common_steps.h"
 #include "actors/runtime/compat/options.h"
 #include "actors/runtime/compat/system.h"
@@ -234,6 +236,7 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_option
     return invalid("check-against", "is only for replicated actors and hosts of groups");
   if (!options.api.address.empty())
     return invalid("api-address", "is only for replicated actors and entities");
+  const service::startup starting;
   TROUPE_TRY(prepare_start(system, options));
   TROUPE_TRY_LET(auto setup, setup_of(system, options));
   TROUPE_TRY_LET(setup.storage, open_log(setup));
@@ -262,6 +265,22 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
   joining->connect = std::bind_front(o.resolve, node.server(), node_id());
   start_joining(system, *std::move(joining));
   return node;
+}
+
+void run_until_stopped(const raft& node, const service_hooks& hooks) {
+  auto is_healthy = health_check_of(node);
+  const auto answers = [&](duration timeout) {
+    return service::node_answers(node, timeout) && is_healthy();
+  };
+  const auto failure = [&] {
+    const auto m = node.metrics();
+    if (m.failure == raft_errc::none) return std::string();
+    return m.failure_text.empty() ? std::string(to_string(m.failure)) : m.failure_text;
+  };
+  service::run(
+      {caf::actor_cast<caf::actor>(node.server()), answers, failure,
+       [&] { return raft(node).shutdown(service::shutdown_timeout); }, node.config().stop_delay},
+      hooks);
 }
 
 }  // namespace troupe

@@ -56,6 +56,9 @@ absl::Status check(const node_config& config) {
     return bad_setting("longest_command", "must be from 0 to 24h");
   if (config.stop_snapshot_timeout < duration())
     return bad_setting("stop_snapshot_timeout", "must not be negative");
+  if (config.stop_delay < duration()) return bad_setting("stop_delay", "must not be negative");
+  if (config.stop_quorum_timeout < duration())
+    return bad_setting("stop_quorum_timeout", "must not be negative");
   if (config.compaction.snapshot_after_replay < duration())
     return bad_setting("snapshot_after_replay", "must not be negative");
   if (config.check_interval != duration() &&

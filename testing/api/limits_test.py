@@ -1,4 +1,5 @@
 """A host whose surroundings change or fail while it runs."""
+import contextlib
 import os
 import pathlib
 import re
@@ -38,6 +39,20 @@ class LimitsTest(unittest.TestCase):
         nodes.await_until('the lower limit', lambda: round(limit() / first, 2) == 0.9, 60)
         resource.prlimit(host.process.pid, resource.RLIMIT_DATA, (soft, hard))
         nodes.await_until('the first limit again', lambda: limit() == first, 60)
+
+    def test_after_sigterm_it_serves_on_and_each_response_ends_its_connection(self):
+        host, = hosts.start(self, 'slow_to_stop', 1)
+        await_service(host)
+        connection = self.enterContext(contextlib.closing(host.connect()))
+
+        def is_kept_alive():
+            self.assertEqual(hosts.call_over(connection, '/shelf/put')[0], 200)
+            return connection.sock is not None
+        self.assertTrue(is_kept_alive())
+        host.process.terminate()
+        nodes.await_until('the end of the connection', lambda: not is_kept_alive())
+        self.assertFalse(is_kept_alive())
+        self.assertEqual(host.end(), 0)
 
     def assert_stops_during_lookup(self, host):
         host.command[1:1] = ['LD_PRELOAD=' + os.path.abspath('tools/node/libfake_resolver.so'),

@@ -1,6 +1,7 @@
 // A struct with public messages. The variable AS makes it an "actor", "groups", "entities", or
 // "more_shards" of entities.
 #include <cstdlib>
+#include <iostream>
 #include <map>
 
 #include "actors/entities.h"
@@ -87,6 +88,9 @@ void caf_main(caf::actor_system& system, const troupe::host_config& config) {
   const char* variable = std::getenv("AS");  // NOLINT(concurrency-mt-unsafe): no thread sets one
   const std::string as = variable != nullptr ? variable : "";
   if (as == "actor") return run_until_stopped(value_or_exit(spawn_replicated<shelf>(system)));
+  if (as == "slow_to_stop")
+    return run_until_stopped(value_or_exit(spawn_replicated<shelf>(system)),
+                             {.on_stop = [] { std::cin.get(); }});
   if (as == "entities")
     return run_until_stopped(std::get<0>(value_or_exit(spawn_entities<shelf>(system))));
   if (as == "more_shards")

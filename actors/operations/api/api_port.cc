@@ -11,6 +11,7 @@
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/sockets.h"
 #include "actors/operations/api/openapi.h"
+#include "actors/operations/service/stop_signals.h"
 #include "actors/protocol/messages/patience.h"
 #include "proto/trace.h"
 #include "storage/try.h"
@@ -222,6 +223,9 @@ void api_port::route(const http::request& r, http::responder respond) {
 void api_port::before_sleep() {
   for (const auto& send : std::exchange(unsent_, {})) send();
 }
+
+// A load balancer moves only new connections, so clients must open one before the port closes.
+bool api_port::is_stopping() const { return service::stop_signals::is_stopping(); }
 
 http::reply api_port::refusal(int status, const std::string& why) const {
   return api_error(status, why);

@@ -35,6 +35,7 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   pending handle(http::request whole, http::responder respond) override;
   void route(const http::request& r, http::responder respond);
   void before_sleep() override;
+  bool is_stopping() const override;
   http::reply refusal(int status, const std::string& why) const override;
 
   // These three do not change once it serves.

@@ -55,13 +55,17 @@ void connection::start() {
 
 void connection::evict() { close_with(503, "there are too many connections"); }
 
+void connection::close_soon_if_idle() {
+  if (phase_ != phase::idle) return;
+  deadline_ = std::chrono::steady_clock::now() + std::chrono::milliseconds(500);
+  timer_.cancel();  // watch_deadline() sets it again
+}
+
 // -- phases and limits ----------------------------------------------------------------------------
 
 void connection::enter(phase next, duration timeout, const void* wait_queue) {
-  const auto has_request = [this] { return phase_ > phase::idle && phase_ < phase::closing; };
-  const int before = has_request() ? 1 : 0;
+  all_.in_use += (next < phase::closing ? 1 : 0) - (phase_ < phase::closing ? 1 : 0);
   phase_ = next;
-  all_.with_request += (has_request() ? 1 : 0) - before;
   deadline_ = std::chrono::steady_clock::now() + timeout;
   if (next == phase::responding) return;  // it keeps its place, if it has one
   if (queue_ != nullptr) queue_->erase(place_);
@@ -230,7 +234,7 @@ void connection::add_response(const reply& r) {
 // The request may have had its effect, so a response that has no room cannot become a refusal.
 void connection::respond(const reply& r) {
   if (r.content.body.size() > piece_.size() && all_.is_full()) return close();
-  if (all_.is_draining) stays_open_ = false;
+  if (all_.is_draining || all_.to.is_stopping()) stays_open_ = false;
   parser_.reset();
   job_ = nullptr;
   enter(phase::responding, all_.options.timeout);
@@ -254,6 +258,7 @@ void connection::on_flushed() {
   if (phase_ != phase::responding) return read();
   if (std::exchange(stays_open_, false)) {
     enter(phase::idle, all_.options.idle_timeout);
+    if (all_.is_draining) close_soon_if_idle();
     return parse();
   }
   ::shutdown(socket_.native_handle(), SHUT_WR);

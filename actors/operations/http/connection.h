@@ -45,9 +45,9 @@ struct connection_set {
   // Those that may be closed to make room, oldest first, by their wait queue. Those that wait for
   // their client are under null.
   std::map<const void*, std::list<connection*>> evictable = {};
-  size_t buffered_bytes = 0;
-  // Other threads use these three.
-  std::atomic<size_t> open = 0, with_request = 0;
+  size_t buffered_bytes = 0, open = 0;
+  // Other threads read these two.
+  std::atomic<size_t> in_use = 0;  // those that have a request, or may get one
   std::atomic<bool> is_draining = false;
 };
 
@@ -58,6 +58,8 @@ class connection : public std::enable_shared_from_this<connection> {
   void start();
   // Closes it, and tells the client why if that needs no wait.
   void evict();
+  // It gets a moment, since its next request may be under way.
+  void close_soon_if_idle();
   // Does nothing if it no longer waits for its handler.
   void on_reply(const reply& r);
 

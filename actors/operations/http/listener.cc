@@ -37,19 +37,16 @@ class asio_listener final : public listener {
     loop_.stop();
   }
 
-  // An idle connection gets a moment, since its next request may be under way.
   void drain(duration timeout) override {
-    constexpr std::chrono::milliseconds for_idle(500), step(5);
-    all_.is_draining = true;
     asio::post(loop_, [this] {
       for (int left = SOMAXCONN; left > 0 && accept_one();) --left;
       acceptor_.close();
+      for (auto* waiting : all_.evictable[nullptr]) waiting->close_soon_if_idle();
+      all_.is_draining = true;
     });
-    const auto began = std::chrono::steady_clock::now();
-    for (duration waited{}; waited < timeout; waited = std::chrono::steady_clock::now() - began) {
-      std::this_thread::sleep_for(step);
-      if ((waited < for_idle ? all_.open : all_.with_request) == 0) return;
-    }
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    while ((!all_.is_draining || all_.in_use > 0) && std::chrono::steady_clock::now() < deadline)
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
 
  private:

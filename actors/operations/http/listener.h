@@ -40,6 +40,8 @@ class handler {
   virtual reply refusal(int status, const std::string& why) const = 0;
   // The listener has taken all requests that were ready, or has been busy for 100 ms.
   virtual void before_sleep() {}
+  // While it is true, each response ends its connection.
+  virtual bool is_stopping() const { return false; }
 };
 
 struct listener_options {
@@ -62,7 +64,8 @@ class listener {
                                                          listener_options options, handler& to);
   // Ends at once, also in the middle of a response.
   virtual ~listener() = default;
-  // Closes the port, and each connection after its next response. Blocks while requests are open.
+  // Closes the port, and each connection after its next response or a moment without a request.
+  // Blocks until that is done.
   virtual void drain(duration timeout) = 0;
 };
 

@@ -45,6 +45,12 @@ void put_node(writer& w, const node_name& node) {
   w.bytes({node.data(), node.size()});
 }
 
+void put_hint(writer& w, const address_hint& hint) {
+  w.string(hint.address);
+  w.string(hint.ip);
+  w.number(hint.process);
+}
+
 void put_types(writer& w, std::string_view name) {
   w.number(uint16_t{0});
   w.string(name);
@@ -115,11 +121,17 @@ getters getters_of(exchange_list<Exchange...> /*all*/) {
       {one_error, get_error}};
 }
 
+address_hint get_hint(reader& r) {
+  const address_hint hint{std::string(r.string()), std::string(r.string()), r.number<uint64_t>()};
+  return r.ok() ? hint : address_hint();
+}
+
 bool is_valid(const header& h) {
   switch (h.type) {
     case frame_type::server_handshake:
       return h.data != 0;
     case frame_type::client_handshake:
+    case frame_type::hints:
       return h.from == 0 && h.to == 0;
     case frame_type::direct_message:
     case frame_type::routed_message:
@@ -159,6 +171,14 @@ void write_handshake(buffer& out, side writer, const handshake& h) {
       w.strings(h.interface);
     }
     w.string(encode(h.greeting));
+    if (h.self.process != 0) put_hint(w, h.self);
+  });
+}
+
+void write_hints(buffer& out, const std::vector<address_hint>& hints) {
+  put_frame(out, {frame_type::hints}, [&](writer& w) {
+    w.size(hints.size());
+    for (const auto& hint : hints) put_hint(w, hint);
   });
 }
 
@@ -205,7 +225,15 @@ std::optional<handshake> read_handshake(std::string_view payload, side writer) {
   if (!r.ok()) return std::nullopt;
   // Older versions say nothing behind CAF's handshake.
   h.greeting = decode_hello(std::string(r.string())).value_or(hello{});
+  h.self = get_hint(r);
   return h;
+}
+
+std::vector<address_hint> read_hints(std::string_view payload) {
+  reader r(payload);
+  std::vector<address_hint> hints(std::min(r.size(), address_hints::max_passed_on));
+  for (auto& hint : hints) hint = get_hint(r);
+  return hints;
 }
 
 std::optional<content> read_content(std::string_view payload) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/network/address_hints.h"
 #include "actors/network/hello.h"
 #include "caf/message.hpp"
 #include "caf/message_id.hpp"
@@ -28,6 +29,7 @@ enum class frame_type : uint8_t {
   monitor_message,
   down_message,
   heartbeat,
+  hints = 128,  // Troupe's own, for a caller whose handshake has named its process
 };
 
 struct header {
@@ -44,13 +46,14 @@ struct header {
 // A CAF node: a process id, and a hash of the host.
 using node_name = std::array<char, 24>;
 
-// The first frame of each side. The side that has connected sends `node` and `greeting` only.
+// The first frame of each side. The side that has connected sends no applications and no server.
 struct handshake {
   node_name node = {};
   std::vector<std::string> applications = {};  // CAF's own broker talks to those that it knows
   uint64_t server = 0;                         // 0: nobody is published
   std::set<std::string> interface = {};        // of the server
   hello greeting = {};
+  address_hint self = {};  // behind the greeting, where older versions do not look
 };
 enum class side { client, server };
 
@@ -80,6 +83,7 @@ node_name random_node_name();
 void write_frame(buffer& out, header head, std::string_view payload);
 void write_handshake(buffer& out, side writer, const handshake& h);
 void write_down(buffer& out, const node_name& from, const node_name& to, uint64_t ended);
+void write_hints(buffer& out, const std::vector<address_hint>& hints);
 // False, and appends nothing, when the content is neither a message between nodes nor an error.
 bool write_message(buffer& out, const envelope& m);
 
@@ -87,6 +91,7 @@ bool write_message(buffer& out, const envelope& m);
 std::optional<header> read_header(std::string_view bytes);
 // These parse a frame's payload. Content may also be of a newer version, or a stranger's.
 std::optional<handshake> read_handshake(std::string_view payload, side writer);
+std::vector<address_hint> read_hints(std::string_view payload);
 std::optional<content> read_content(std::string_view payload);
 
 }  // namespace troupe::basp

@@ -157,12 +157,13 @@ bool channel::on_handshake() {
   stage_ = stage::open;
   if (accepted_) {
     greet();
+    take_hint(*theirs);
     send(options_.listener, greeted{options_.number});
   } else if (theirs->server == 0) {
     answer({nullptr, {}, "no actor is published there"});
   } else {
     remote_server_ = proxy::make(system(), address(), proxies_, theirs->server);
-    answer({remote_server_, std::move(theirs->interface), {}});
+    answer({remote_server_, std::move(theirs->interface), {}, {}, theirs->self.process});
   }
   return true;
 }
@@ -204,6 +205,19 @@ std::string channel::take_place(const hello& theirs) {
   return {};
 }
 
+void channel::take_hint(const basp::handshake& theirs) {
+  if (theirs.self.process == 0) return;
+  if (theirs.greeting.from && (!role_ || role_->is_member()))
+    hints_->add_caller(id(), who_, theirs.self);
+  hints_sent_ = 0;
+}
+
+void channel::pass_on_hints() {
+  const auto changes = hints_->changes();
+  if (hints_sent_ && std::exchange(*hints_sent_, changes) != changes)
+    basp::write_hints(output(), hints_->to_pass_on());
+}
+
 bool channel::on_message() {
   const auto& header = reader_.header();
   switch (header.type) {
@@ -211,6 +225,9 @@ bool channel::on_message() {
       break;
     case frame_type::down_message:
       if (remote_server_ && header.from == remote_server_->id()) end("the node has exited");
+      return true;
+    case frame_type::hints:
+      if (!accepted_) hints_->set_passed_on(this->id(), who_, basp::read_hints(reader_.payload()));
       return true;
     case frame_type::monitor_message:   // it hears of the end of each asker anyway
     case frame_type::client_handshake:  // CAF repeats it to select a connection
@@ -324,6 +341,7 @@ void channel::greet(const std::string& refusal) {
   basp::handshake mine{
       .node = alias_,
       .greeting = {options_.here->self, options_.to, refusal, options_.here->is_client}};
+  mine.self = {options_.here->address, options_.here->listen_host, hints_->process()};
   mine.applications = applications_of(config());
   if (options_.here->server && refusal.empty()) {
     mine.server = options_.here->server.id();
@@ -343,6 +361,7 @@ void channel::on_tick() {
   if (wr_buf(socket_).size() > most_unsent.value) return end("it does not read what it is sent");
   if (stage_ == stage::open) {
     basp::write_frame(output(), {frame_type::heartbeat}, {});
+    pass_on_hints();
     send_output();
   }
   tick_due_ = clock().now() + (is_of_client_ ? client_heartbeat_interval : heartbeat_interval);
@@ -366,6 +385,7 @@ void channel::end(const std::string& why) {
   if (stage_ == stage::greeting && accepted_) send(options_.listener, refused{who_, why});
   stage_ = stage::ending;
   place_ = nullptr;
+  hints_->forget(id());
   for (const auto& [id, asker] : std::exchange(askers_, {}))
     demonitor(caf::actor_cast<caf::actor>(asker));
   proxy::disconnect(std::exchange(remote_server_, nullptr), context());

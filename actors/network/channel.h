@@ -26,6 +26,7 @@
 #include <typeindex>
 
 #include "actors/core/timing.h"
+#include "actors/network/address_hints.h"
 #include "actors/network/admission.h"
 #include "actors/network/basp.h"
 #include "actors/network/encryption.h"
@@ -46,6 +47,7 @@ struct greeting {
   std::string why;                  // there is no connection
   // In place of `interface`, from a connection that is no channel: the requests that it lacks.
   std::set<std::type_index> unknown = {};
+  uint64_t process = 0;  // as in address_hint; 0: it has not said
 };
 
 // A channel's notice to its listener that the other side has greeted. If it was refused, the notice
@@ -73,6 +75,8 @@ struct network_identity {
   size_t max_clients = network_options().max_clients;  // of a listener
   std::string cluster_name = {};
   access_rules access = {};  // with security::roles
+  // Of a node that calls: its address, and the host on which it listens (address_hints.h).
+  std::string address = {}, listen_host = {};
 
   // What a listener or greeter tells of the server.
   std::set<std::string> interface() const;
@@ -107,6 +111,8 @@ class channel final : public runtime::loop_broker {
   std::string objection_to(const hello& theirs) const;
   std::string take_role(const hello& theirs);
   std::string take_place(const hello& theirs);
+  void take_hint(const basp::handshake& theirs);
+  void pass_on_hints();
   bool on_message();
   caf::strong_actor_ptr receiver_of(basp::role role, caf::message_id id) const;
   void refuse_request(caf::message answer);
@@ -135,6 +141,8 @@ class channel final : public runtime::loop_broker {
   std::shared_ptr<void> place_;  // in the listener's room
   bool is_of_client_ = options_.here->is_client;
   std::optional<peer_role> role_;  // with security::roles
+  const std::shared_ptr<address_hints> hints_ = address_hints::of(system());
+  std::optional<uint64_t> hints_sent_;  // their changes(); nothing: the other side takes none
   frame_reader reader_;
   const basp::node_name alias_ = basp::random_node_name();  // of this side
   const caf::node_id proxies_ = proxy::node_of(alias_);     // their node

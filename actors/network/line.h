@@ -8,9 +8,16 @@
 //
 // The line dials in a separate thread, so a peer that does not answer delays no other. It backs off
 // with a cap and jitter. It never uses a handle after the connection was lost.
+//
+// If the peer's address is a name that does not lead to it at once, the line also follows the hints
+// of address_hints.h, by a second such cycle. That connection passes the same checks. The name has
+// the last word: the line goes on dialing it, and moves if the peer answers there as another
+// process.
 #pragma once
 
 #include <functional>
+#include <memory>
+#include <optional>
 #include <random>
 #include <set>
 #include <string>
@@ -18,7 +25,9 @@
 
 #include "actors/core/backoff.h"
 #include "actors/core/timing.h"
+#include "actors/network/address_hints.h"
 #include "actors/network/channel.h"
+#include "actors/network/dialer.h"
 #include "actors/protocol/messages/alarm.h"
 #include "actors/protocol/messages/interfaces.h"
 
@@ -48,6 +57,7 @@ struct link_options {
   // Gets the reason of each failure to connect, and an empty text with each connection.
   std::function<void(const std::string& failure)> on_attempt = {};
   std::string cluster_name = {};
+  std::string own_address = {}, listen_host = {};  // the owner's; empty: it gives no hints
 };
 
 class line {
@@ -71,27 +81,46 @@ class line {
   void on_tick(const tick& t);
 
  private:
+  // One way to reach the peer.
+  struct route {
+    void close();
+
+    core::backoff backoff;
+    alarm next_attempt = {};
+    bool is_trying = false;
+    bool try_plain = false;  // without TLS, for a peer that has none yet
+    caf::actor channel = nullptr;
+  };
+
   void connect();
-  std::shared_ptr<const network_identity> identity() const;
-  void greet(caf::actor channel);
-  void on_greeting(const greeting& g);
+  void follow_hint();
+  void dial(route& by, const endpoint& to, duration timeout);
+  std::shared_ptr<const network_identity> identity(const route& by) const;
+  void greet(route& by, caf::actor channel);
+  std::string objection_to(const route& by, const greeting& g) const;
+  void on_greeting(route& by, const greeting& g);
+  void use(route& by, const greeting& g);
   caf::actor watched() const;
   std::string peer_name() const;
   bool is_logged() const { return urgent_ && !peer_name().empty(); }
-  void retry(const std::string& why);
+  void report(const std::string& why);
+  void retry(route& by, const std::string& why);
+  void try_later(route& by);
 
   peer_link_actor::pointer self_;
   const link_options& options_;
   const bool urgent_;
   std::mt19937_64 random_;
-  caf::actor channel_;
+  route by_name_, by_hint_;
+  route* used_ = nullptr;  // by `remote_`
   peer_actor remote_;
   std::set<std::type_index> unknown_;  // the requests that the peer's version does not have
   bool has_groups_ = false;
-  core::backoff backoff_;
   std::string last_failure_;
-  bool try_plain_ = false;  // without TLS, for a peer that has none yet
-  alarm retry_;
+  std::shared_ptr<address_hints> hints_;  // null: the address needs none
+  address_hint hint_;                     // the last that was followed
+  size_t hints_tried_ = 0;
+  std::optional<greeting> successor_;  // by name, while the connection by hint is being closed
 };
 
 }  // namespace troupe

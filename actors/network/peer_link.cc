@@ -303,6 +303,19 @@ peer_actor spawn_peer_link(caf::actor_system& system, link_options o,
   return system.spawn(as_actor<peer_link>, std::move(o));
 }
 
+std::function<peer_actor(const server_actor&, node_id, const std::string&)> resolver_of_links(
+    caf::actor_system& system, link_options common, const network_options& network) {
+  warn_of_middleman_settings(system, network);
+  return [&system, common = std::move(common), network](const server_actor& owner, node_id id,
+                                                        const std::string& address) {
+    auto o = common;
+    o.owner = owner;
+    o.peer = id;
+    o.address = address;
+    return spawn_peer_link(system, std::move(o), network);
+  };
+}
+
 void warn_of_middleman_settings(caf::actor_system& system, const network_options& network) {
   if (network.is_middleman() && !compat::closes_silent_connections(system.config()))
     TROUPE_EVENT(warn) << "CAF's middleman keeps dead connections, so a peer may stay unreachable "

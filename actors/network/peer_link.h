@@ -85,6 +85,9 @@ class peer_link {
 // Starts a link on this network.
 peer_actor spawn_peer_link(caf::actor_system& system, link_options o,
                            const network_options& network);
+// A `resolver` whose links have these options, but their own owner, peer and address.
+std::function<peer_actor(const server_actor&, node_id, const std::string&)> resolver_of_links(
+    caf::actor_system& system, link_options common, const network_options& network);
 // Logs a warning if the middleman's settings keep dead connections.
 void warn_of_middleman_settings(caf::actor_system& system, const network_options& network);
 

@@ -73,18 +73,7 @@ void tune(caf::actor_system_config& config) {
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
                          const security& how, const network_options& network) {
   TROUPE_CHECK(system.has_middleman(), "nodes that talk over TCP need prepare_remote");
-  warn_of_middleman_settings(system, network);
-  return [&system, timing, self, how, network](const server_actor& owner, node_id id,
-                                               const std::string& address) -> peer_actor {
-    peer_link::options o;
-    o.owner = owner;
-    o.peer = id;
-    o.address = address;
-    o.timing = timing;
-    o.self = self;
-    o.security = how;
-    return spawn_peer_link(system, std::move(o), network);
-  };
+  return resolver_of_links(system, {.timing = timing, .self = self, .security = how}, network);
 }
 
 absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,

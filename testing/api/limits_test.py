@@ -21,6 +21,12 @@ def await_service(host):
     nodes.await_until('the handler of SIGTERM', handles_sigterm, 120)
 
 
+def with_fake_resolver(host, *variables):
+    host.command[1:1] = ['LD_PRELOAD=' + os.path.abspath('tools/node/libfake_resolver.so'),
+                         'FAKE_HOST_NAME=db', f'FAKE_DNS_ERROR={socket.EAI_NONAME}', *variables]
+    return host
+
+
 class LimitsTest(unittest.TestCase):
 
     @unittest.skipIf(nodes.ALLOWANCE != 1, 'a sanitizer needs more address space than any limit')
@@ -54,10 +60,24 @@ class LimitsTest(unittest.TestCase):
         self.assertFalse(is_kept_alive())
         self.assertEqual(host.end(), 0)
 
+    def test_a_peer_whose_name_gets_no_answer_is_reached_once_it_has_called(self):
+        for kind, path in ('actor', '/shelf/put'), ('entities', '/shelf/a/put'):
+            port = nodes.free_ports(3)
+            cluster = f'1=db1.test:{port},2=db2.silent:{port + 1},3=db3.silent:{port + 2}'
+            three = [with_fake_resolver(hosts.Host(
+                self, kind, i + 1, port + i, f'--troupe.cluster={cluster}',
+                f'--troupe.listen=127.0.0.1:{port + i}')).start() for i in range(3)]
+            # These two learn of each other from the first.
+            nodes.await_until('both hints', lambda: 'connected to node 3' in three[1].log()
+                              and 'connected to node 2' in three[2].log(), 60)
+            for host in three:
+                host.await_api()
+                self.assertEqual(host.call(path)[0], 200)
+            for host in three:
+                host.kill()
+
     def assert_stops_during_lookup(self, host):
-        host.command[1:1] = ['LD_PRELOAD=' + os.path.abspath('tools/node/libfake_resolver.so'),
-                             'FAKE_HOST_NAME=db', f'FAKE_DNS_ERROR={socket.EAI_NONAME}']
-        await_service(host.start())
+        await_service(with_fake_resolver(host).start())
         nodes.await_until('a lookup', lambda: 'no answer for' in host.log(), 60)
         host.process.terminate()
         self.assertEqual(host.end(), 0)

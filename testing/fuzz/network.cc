@@ -38,6 +38,7 @@ std::string frames_of(std::string_view bytes, size_t piece) {
       all.append(reader.payload().begin(), reader.payload().end());
       all += '|';
       basp::read_content(reader.payload());
+      basp::read_hints(reader.payload());
       for (const auto side : {basp::side::client, basp::side::server})
         basp::read_handshake(reader.payload(), side);
     }

@@ -131,7 +131,8 @@ set(troupe_library_units
     actors/hosts/start/rivalry.cc
     actors/hosts/start/stop_turn.cc
     actors/hosts/start/waiting_room.cc"
-  "actors/network/admission.cc
+  "actors/network/address_hints.cc
+    actors/network/admission.cc
     actors/network/basp.cc
     actors/network/certificate_watcher.cc
     actors/network/channel.cc
@@ -746,6 +747,7 @@ set(troupe_headers
   "actors/machine_features.h"
   "actors/member.h"
   "actors/member_options.h"
+  "actors/network/address_hints.h"
   "actors/network/admission.h"
   "actors/network/basp.h"
   "actors/network/basp_bytes.h"

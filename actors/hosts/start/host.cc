@@ -8,6 +8,7 @@
 #include "actors/hosts/start/join_watch.h"
 #include "actors/hosts/start/program_check.h"
 #include "actors/hosts/start/stop_turn.h"
+#include "actors/network/peer_link.h"
 #include "actors/operations/api/api_port.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/service/run.h"
@@ -89,7 +90,13 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
     o.cluster.clear();
     o.management.is_on = true;
   }
-  o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
+  o.resolve = resolver_of_links(system,
+                                {.timing = o.timing,
+                                 .self = o.id,
+                                 .security = how,
+                                 .own_address = o.address,
+                                 .listen_host = place.listen.host},
+                                options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
   auto ready = api ? serve_api(host, *api) : absl::OkStatus();
   if (ready.ok() && !options.join.empty()) ready = watch_join(host, options, how, founded_at);

@@ -8,6 +8,7 @@
 #include "actors/core/quorum_text.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/greeter.h"
+#include "actors/network/peer_link.h"
 #include "actors/operations/join/join.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/service/run.h"
@@ -249,7 +250,13 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
   TROUPE_TRY(check_prepared(system));
   TROUPE_TRY(check_network(system, setup.network, setup.security.tls != nullptr));
   node_options o = static_cast<const node_options&>(setup);
-  o.resolve = remote_resolver(system, o.timing, o.id, setup.security, setup.network);
+  o.resolve = resolver_of_links(system,
+                                {.timing = o.timing,
+                                 .self = o.id,
+                                 .security = setup.security,
+                                 .own_address = o.address,
+                                 .listen_host = setup.listen.host},
+                                setup.network);
   TROUPE_TRY(check(o));
   auto joining = join_options_of(setup);  // storage and machine belong to the node afterwards
   TROUPE_TRY_LET(auto node, start_node(system, o));

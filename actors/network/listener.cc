@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/greeter.h"
+#include "actors/network/sockets.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
@@ -18,7 +19,7 @@ listener::listener(caf::actor_config& config, options o)
 caf::behavior listener::make_behavior() {
   lifetime::manage(this);
   lifetime::escalate(caf::actor_cast<caf::actor>(this), options_.here->server.address());
-  add_doorman(std::exchange(options_.door, nullptr));
+  for (const auto& door : std::exchange(options_.doors, {})) add_doorman(door);
   monitor(options_.here->server);
   set_down_handler([this](const caf::down_msg& m) {
     if (m.source == options_.here->server.address()) return quit();
@@ -46,17 +47,26 @@ void listener::accept(caf::io::connection_handle socket) {
   silent_.emplace(number, c.address());
 }
 
+absl::StatusOr<doormen> open_doormen(caf::actor_system& system, const endpoint& at) {
+  doormen all;
+  for (const auto& ip : own_ips_of(at).value_or(std::vector{at.host})) {
+    const auto port = all.empty() ? at.port : all.front()->port();
+    auto door = system.middleman().backend().new_tcp_doorman(port, ip.c_str(), true);
+    if (!door)
+      return absl::UnavailableError(
+          absl::StrCat(at.host, ":", at.port, ": cannot listen: ", to_text(door.error())));
+    all.push_back(std::move(*door));
+  }
+  return all;
+}
+
 absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
                                 std::shared_ptr<const network_identity> here) {
-  auto& backend = system.middleman().backend();
-  auto door = backend.new_tcp_doorman(at.port, at.host.c_str(), true);
-  if (!door)
-    return absl::UnavailableError(
-        absl::StrCat(at.host, ":", at.port, ": cannot listen: ", to_text(door.error())));
-  const auto port = (*door)->port();
-  caf::actor_config config{&backend};
+  TROUPE_TRY_LET(auto doors, open_doormen(system, at));
+  const auto port = doors.front()->port();
+  caf::actor_config config{&system.middleman().backend()};
   system.spawn_class<listener, caf::no_spawn_options>(
-      config, listener::options{std::move(*door), std::move(here)});
+      config, listener::options{std::move(doors), std::move(here)});
   return port;
 }
 

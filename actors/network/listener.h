@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "actors/network/channel.h"
@@ -16,10 +17,15 @@
 
 namespace troupe {
 
+using doormen = std::vector<caf::io::doorman_ptr>;
+
+// One for each IP address of `at` that this machine has, all with the same port.
+absl::StatusOr<doormen> open_doormen(caf::actor_system& system, const endpoint& at);
+
 class listener final : public compat::broker {
  public:
   struct options {
-    caf::io::doorman_ptr door;
+    doormen doors;
     std::shared_ptr<const network_identity> here;
   };
 

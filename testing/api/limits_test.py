@@ -1,5 +1,6 @@
 """A host whose surroundings change or fail while it runs."""
 import contextlib
+import http.client
 import os
 import pathlib
 import re
@@ -75,6 +76,27 @@ class LimitsTest(unittest.TestCase):
                 self.assertEqual(host.call(path)[0], 200)
             for host in three:
                 host.kill()
+
+    def test_each_port_listens_on_all_addresses_of_its_name_that_the_machine_has(self):
+        port, own = nodes.free_ports(3), ['127.0.0.1', '127.0.0.2']
+        with contextlib.suppress(OSError), socket.create_server(('::1', 0), family=socket.AF_INET6):
+            own.append('::1')
+        host = hosts.Host(self, 'actor', 1, port, f'--troupe.address=several:{port}',
+                          f'--troupe.http-address=several:{port + 1}',
+                          f'--troupe.api-address=several:{port + 2}')
+        with_fake_resolver(host, 'FAKE_ADDRESSES=203.0.113.1 ::1 127.0.0.1 127.0.0.1 127.0.0.2')
+        await_service(host.start())
+        for ip in own:
+            socket.create_connection((ip, port), 60).close()
+            for number, path in (port + 1, '/healthz'), (port + 2, '/openapi.json'):
+                with contextlib.closing(http.client.HTTPConnection(ip, number, 60)) as connection:
+                    connection.request('GET', path)
+                    self.assertEqual(connection.getresponse().status, 200)
+
+    def test_without_tokens_every_address_of_the_api_must_be_loopback(self):
+        host, = hosts.make(self, 'actor', 1, f'--troupe.api-address=several:{nodes.free_ports()}')
+        self.assertEqual(with_fake_resolver(host, 'FAKE_ADDRESSES=::1 0.0.0.0').start().end(), 1)
+        self.assertIn('must be a loopback address', host.log())
 
     def assert_stops_during_lookup(self, host):
         await_service(with_fake_resolver(host).start())

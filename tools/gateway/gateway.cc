@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/network/certificate_watcher.h"
+#include "actors/network/listener.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/scoped_actor.hpp"
@@ -35,13 +36,6 @@ port_kind port_of(const client& c) {
   return c.connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients;
 }
 
-absl::StatusOr<caf::io::doorman_ptr> open_door(caf::actor_system& system, const endpoint& at) {
-  auto door = system.middleman().backend().new_tcp_doorman(at.port, at.host.c_str(), true);
-  if (door) return std::move(*door);
-  return absl::UnavailableError(
-      absl::StrCat(at.host, ":", at.port, ": cannot listen: ", to_text(door.error())));
-}
-
 // The events of a Sentinel and invalidations come without the log, and matter most during a fault.
 bool awaits_published_messages(const redis::client& who) {
   bool found = false;
@@ -62,13 +56,13 @@ duration attempt_deadline(const gateway_options& o) {
 }  // namespace
 
 gateway::gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
-                 caf::io::doorman_ptr door, caf::io::doorman_ptr sentinel_door)
+                 doormen doors, doormen sentinel_doors)
     : compat::actor_base<compat::broker>(config),
       options_(std::move(o)),
       server_(std::move(server)),
       node_(node),
-      door_(std::move(door)),
-      sentinel_door_(std::move(sentinel_door)),
+      doors_(std::move(doors)),
+      sentinel_doors_(std::move(sentinel_doors)),
       answers_(std::make_shared<redis::budget>(options_.answer_bytes)),
       shared_(std::make_shared<redis::commons>(
           redis::commons{.machine = options_.machine_services,
@@ -106,11 +100,14 @@ caf::behavior gateway::make_behavior() {
   // Without its node there is nothing to serve.
   monitor(server_);
   set_down_handler([this](const caf::down_msg& m) { quit(m.reason); });
-  const auto door = door_->hdl();
-  const auto sentinel_door = sentinel_door_ ? std::optional(sentinel_door_->hdl()) : std::nullopt;
-  add_doorman(std::exchange(door_, nullptr));
-  if (sentinel_door) add_doorman(std::exchange(sentinel_door_, nullptr));
-  if (options_.followers_as_replicas || sentinel_door) leader_.start();
+  if (options_.followers_as_replicas || !sentinel_doors_.empty()) leader_.start();
+  std::map<caf::io::accept_handle, port_kind> ports;
+  for (const auto& [doors, kind] :
+       {std::pair(&doors_, port_kind::clients), std::pair(&sentinel_doors_, port_kind::sentinel)})
+    for (const auto& door : std::exchange(*doors, {})) {
+      ports[door->hdl()] = kind;
+      add_doorman(door);
+    }
   look_later();
   if (const auto& feed = shared_->machine.feed) {
     feed->on_news([to = address()] {
@@ -120,9 +117,7 @@ caf::behavior gateway::make_behavior() {
     feed->take();
   }
   return {
-      [this, door](const caf::io::new_connection_msg& m) {
-        accept(m.handle, m.source == door ? port_kind::clients : port_kind::sentinel);
-      },
+      [this, ports](const caf::io::new_connection_msg& m) { accept(m.handle, ports.at(m.source)); },
       [this](caf::io::new_data_msg& m) { on_data(m); },
       [this](const caf::io::data_transferred_msg& m) {
         with(m.handle, [&](client& c) { c.on_written(m); });
@@ -146,9 +141,8 @@ caf::behavior gateway::make_behavior() {
       [this](invited_atom, uint64_t who) { on_invited(who); },
       [this](timeout_atom, waiting::number wait) { waiting_.on_timeout(wait); },
       [this](loaded_atom, uint64_t load, const std::string& why) { about_.on_loaded(load, why); },
-      [this, door, sentinel_door](drain_atom) {
-        close(door);
-        if (sentinel_door) close(*sentinel_door);
+      [this, ports](drain_atom) {
+        for (const auto& [door, kind] : ports) close(door);
         drain();
       },
       [this](const caf::io::acceptor_closed_msg&) {
@@ -437,17 +431,17 @@ void gateway::on_round() {
 absl::StatusOr<caf::actor> serve_redis(caf::actor_system& system, const raft& node,
                                        gateway_options options) {
   options.time_offset = [board = node.board()] { return board->time_offset(); };
-  // The door is opened here, so that a port in use is known before the node prints `ready`.
-  auto door = open_door(system, options.at);
-  if (!door.ok()) return door.status();
-  absl::StatusOr<caf::io::doorman_ptr> sentinel_door = caf::io::doorman_ptr();
+  // The doors are opened here, so that a port in use is known before the node prints `ready`.
+  auto doors = open_doormen(system, options.at);
+  if (!doors.ok()) return doors.status();
+  absl::StatusOr<doormen> sentinel_doors = doormen();
   if (options.sentinel_port != 0)
-    sentinel_door = open_door(system, {options.at.host, options.sentinel_port});
-  if (!sentinel_door.ok()) return sentinel_door.status();
+    sentinel_doors = open_doormen(system, {options.at.host, options.sentinel_port});
+  if (!sentinel_doors.ok()) return sentinel_doors.status();
   if (options.security.tls) spawn_certificate_watcher(system, options.security.tls);
   caf::actor_config config{&system.middleman().backend()};
   return system.spawn_class<gateway, caf::no_spawn_options>(
-      config, options, node.server(), node.id(), *std::move(door), *std::move(sentinel_door));
+      config, options, node.server(), node.id(), *std::move(doors), *std::move(sentinel_doors));
 }
 
 void drain(caf::actor_system& system, const caf::actor& gateway, duration patience) {

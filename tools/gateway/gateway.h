@@ -66,7 +66,8 @@ struct gateway_options {
 class gateway final : public compat::actor_base<compat::broker> {
  public:
   gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
-          caf::io::doorman_ptr door, caf::io::doorman_ptr sentinel_door = nullptr);
+          std::vector<caf::io::doorman_ptr> doors,
+          std::vector<caf::io::doorman_ptr> sentinel_doors = {});
 
   const char* name() const override { return "redis_gateway"; }
   caf::behavior make_behavior() override;
@@ -112,7 +113,7 @@ class gateway final : public compat::actor_base<compat::broker> {
   const gateway_options options_;
   const server_actor server_;
   const node_id node_;
-  caf::io::doorman_ptr door_, sentinel_door_;
+  std::vector<caf::io::doorman_ptr> doors_, sentinel_doors_;
   std::shared_ptr<redis::budget> answers_;
   const std::shared_ptr<redis::commons> shared_;
   waiting waiting_;

@@ -107,7 +107,7 @@ class gateway_test : public testing::Test {
     caf::actor_config config{&system_.middleman().backend()};
     gateway_ = system_.spawn_class<gateway, caf::no_spawn_options>(
         config, gateway_options{}, caf::actor_cast<server_actor>(node_), node_id(1),
-        std::move(*door));
+        std::vector{*door});
   }
   ~gateway_test() override { caf::anon_send_exit(node_, caf::exit_reason::user_shutdown); }
 

@@ -48,7 +48,7 @@ bool overlap(const endpoint& a, const endpoint& b) {
 }  // namespace
 
 absl::Status check_ports(const std::vector<node_flags>& nodes) {
-  std::vector<std::unique_ptr<socket_holder>> held;
+  std::vector<listening_sockets> held;
   std::vector<endpoint> earlier;
   for (const auto& n : nodes)
     for (const auto& port : ports_of(n)) {

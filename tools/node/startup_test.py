@@ -48,6 +48,18 @@ class StartupTest(unittest.TestCase):
         self.assertEqual(node.start().status()['id'], 2)
         self.expect_exit(2, 'choose one with --id', node, '--cluster=1=db1,2=db2')
 
+    def test_redis_clients_reach_every_address_of_a_name(self):
+        port = nodes.free_ports(3)
+        node = nodes.Node([f'--client_address=several:{port}', f'--sentinel_port={port + 1}',
+                           f'--raft_address=127.0.0.1:{port + 2}'], port)
+        node.wrapper = (*on_host('db'), 'FAKE_ADDRESSES=127.0.0.1 127.0.0.2')
+        self.addCleanup(node.discard)
+        node.start()
+        for address in (('127.0.0.1', port), ('127.0.0.2', port), ('127.0.0.2', port + 1)):
+            with socket.create_connection(address, 60) as connection:
+                connection.sendall(b'PING\r\n')
+                self.assertEqual(connection.recv(100), b'+PONG\r\n')
+
     def test_a_resolver_that_says_try_again_is_worth_a_restart(self):
         node = self.node_on('db')
         node.wrapper = on_host('db', socket.EAI_AGAIN)

@@ -26,14 +26,14 @@ absl::Status wrong_api_option(const char* name, const auto&... why) {
 }
 
 // The socket decides, since a name may resolve to any address.
-bool is_bound_to_loopback(const socket_holder& socket) {
+bool is_bound_to_loopback(const std::unique_ptr<socket_holder>& socket) {
   union {
     sockaddr any;
     sockaddr_in v4;
     sockaddr_in6 v6;
   } own{};
   socklen_t size = sizeof own;
-  if (::getsockname(socket.get(), &own.any, &size) != 0) return false;
+  if (::getsockname(socket->get(), &own.any, &size) != 0) return false;
   return own.any.sa_family == AF_INET ? ntohl(own.v4.sin_addr.s_addr) >> 24 == IN_LOOPBACKNET
                                       : IN6_IS_ADDR_LOOPBACK(&own.v6.sin6_addr);
 }
@@ -108,11 +108,11 @@ absl::Status api_port::listen(caf::actor_system& system, const member_options& o
   if (o.max_connections == 0) return wrong_api_option("api-max-connections", "must be at least 1");
   own_name_ = at.host;
   TROUPE_TRY_LET(const auto tls, load_api_certificate(system, o));
-  auto socket = listen_on(at);
-  if (!socket.ok())
+  const auto sockets = listen_on(at);
+  if (!sockets.ok())
     return absl::UnavailableError(
-        absl::StrCat("api-address: cannot listen on ", o.address, ": ", socket.status().message()));
-  if (!is_bound_to_loopback(**socket)) {
+        absl::StrCat("api-address: cannot listen on ", o.address, ": ", sockets.status().message()));
+  if (!std::ranges::all_of(*sockets, is_bound_to_loopback)) {
     if (!tokens_)
       return wrong_api_option("api-address", "without api-token-file it must be a loopback ",
                               "address, such as 127.0.0.1");
@@ -124,7 +124,7 @@ absl::Status api_port::listen(caf::actor_system& system, const member_options& o
                                       .timeout = timeout,
                                       .handler_timeout = bounded(options.request_timeout) + timeout,
                                       .idle_timeout = idle_timeout};
-  TROUPE_TRY_LET(listener_, http::listener::start(*std::move(socket), limits, *this));
+  TROUPE_TRY_LET(listener_, http::listener::start(*sockets, limits, *this));
   TROUPE_EVENT(info) << "the API port listens on " << o.address;
   return absl::OkStatus();
 }

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <list>
 #include <thread>
 
 #include "absl/strings/str_cat.h"
@@ -15,20 +16,10 @@ namespace {
 
 class asio_listener final : public listener {
  public:
-  asio_listener(socket_holder& socket, listener_options options, handler& to)
+  asio_listener(const listening_sockets& sockets, listener_options options, handler& to)
       : all_{std::move(options), to} {
-    // A connection arrives together with its request, so a burst cannot evict it in between.
-    // But drain() would then miss one that a client has opened for later requests.
-    const int one = 1;
-    if (all_.options.idle_timeout == duration())
-      ::setsockopt(socket.get(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &one, sizeof one);
-    ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
-    acceptor_.assign(asio::ip::tcp::v6(), socket.get());  // nothing here uses the family
-    socket.take();
-    acceptor_.non_blocking(true);
-    acceptor_.listen();  // a client that finds the backlog full retries only after a second
+    for (const auto& socket : sockets) take(*socket);
     all_.inbox->set_loop(&loop_);
-    await_connection();
     thread_ = std::jthread([this] { run(); });
   }
 
@@ -39,8 +30,10 @@ class asio_listener final : public listener {
 
   void drain(duration timeout) override {
     asio::post(loop_, [this] {
-      for (int left = SOMAXCONN; left > 0 && accept_one();) --left;
-      acceptor_.close();
+      for (auto& port : acceptors_) {
+        for (int left = SOMAXCONN; left > 0 && accept_one(port);) --left;
+        port.close();
+      }
       for (auto* waiting : all_.evictable[nullptr]) waiting->close_soon_if_idle();
       all_.is_draining = true;
     });
@@ -50,6 +43,23 @@ class asio_listener final : public listener {
   }
 
  private:
+  using acceptor = asio::ip::tcp::acceptor;
+
+  void take(socket_holder& socket) {
+    // A connection arrives together with its request, so a burst cannot evict it in between.
+    // But drain() would then miss one that a client has opened for later requests.
+    const int one = 1;
+    if (all_.options.idle_timeout == duration())
+      ::setsockopt(socket.get(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &one, sizeof one);
+    ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+    // Nothing here uses the family.
+    auto& port = acceptors_.emplace_back(loop_, asio::ip::tcp::v6(), socket.get());
+    socket.take();
+    port.non_blocking(true);
+    port.listen();  // a client that finds the backlog full retries only after a second
+    await_connection(port);
+  }
+
   // A connection whose step has thrown ends at its deadline.
   void run() {
     while (!loop_.stopped()) try {
@@ -68,20 +78,20 @@ class asio_listener final : public listener {
     }
   }
 
-  void await_connection() {
-    acceptor_.async_wait(asio::socket_base::wait_read, [this](const error_code& closed) {
+  void await_connection(acceptor& port) {
+    port.async_wait(asio::socket_base::wait_read, [this, &port](const error_code& closed) {
       if (closed) return;
-      await_connection();
+      await_connection(port);
       // Without a descriptor the port stays readable.
-      if (!accept_one() && errno != EAGAIN)
+      if (!accept_one(port) && errno != EAGAIN)
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
     });
   }
 
   // Asio's own accept would leave the socket open in the program's child processes.
-  bool accept_one() {
+  bool accept_one(acceptor& port) {
     socket_holder accepted(
-        ::accept4(acceptor_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+        ::accept4(port.native_handle(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
     if (accepted.get() < 0) return false;
     tcp_socket socket(loop_, asio::ip::tcp::v6(), accepted.get());
     accepted.take();
@@ -104,17 +114,17 @@ class asio_listener final : public listener {
 
   connection_set all_;
   asio::io_context loop_{1};
-  asio::ip::tcp::acceptor acceptor_{loop_};
+  std::list<acceptor> acceptors_;
   std::jthread thread_;
 };
 
 }  // namespace
 
 // Asio and the standard library throw if no descriptor or thread is left.
-absl::StatusOr<std::unique_ptr<listener>> listener::start(std::unique_ptr<socket_holder> socket,
+absl::StatusOr<std::unique_ptr<listener>> listener::start(const listening_sockets& sockets,
                                                           listener_options options,
                                                           handler& to) try {
-  return std::make_unique<asio_listener>(*socket, std::move(options), to);
+  return std::make_unique<asio_listener>(sockets, std::move(options), to);
 } catch (const std::runtime_error& e) {
   return absl::UnavailableError(absl::StrCat("cannot start a thread for HTTP: ", e.what()));
 }

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "actors/network/dialer.h"
+#include "actors/network/sockets.h"
 #include "actors/network/tls/tls.h"
 #include "actors/operations/http/request.h"
 #include "actors/operations/http/response.h"
@@ -59,8 +59,8 @@ struct listener_options {
 
 class listener {
  public:
-  // `socket` is from listen_on(). `to` outlives the listener.
-  static absl::StatusOr<std::unique_ptr<listener>> start(std::unique_ptr<socket_holder> socket,
+  // Takes the descriptors of `sockets`. `to` outlives the listener.
+  static absl::StatusOr<std::unique_ptr<listener>> start(const listening_sockets& sockets,
                                                          listener_options options, handler& to);
   // Ends at once, also in the middle of a response.
   virtual ~listener() = default;

@@ -22,14 +22,13 @@ class http_listener_test : public testing::Test, handler {
   static constexpr std::chrono::seconds patience{60};
 
   void SetUp() override {
-    auto socket = listen_on({"127.0.0.1", 0});
-    ASSERT_TRUE(socket.ok());
+    const auto sockets = listen_on({"127.0.0.1", 0}).value();
     sockaddr_in own{};
     socklen_t size = sizeof own;
-    ASSERT_EQ(::getsockname((*socket)->get(), reinterpret_cast<sockaddr*>(&own), &size), 0);
+    ASSERT_EQ(::getsockname(sockets[0]->get(), reinterpret_cast<sockaddr*>(&own), &size), 0);
     at_ = {"127.0.0.1", ntohs(own.sin_port)};
     const listener_options options{.timeout = 2 * patience, .idle_timeout = 2 * patience};
-    listener_ = listener::start(*std::move(socket), options, *this).value();
+    listener_ = listener::start(sockets, options, *this).value();
   }
 
   std::unique_ptr<socket_holder> send_request() const {

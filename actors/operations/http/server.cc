@@ -24,9 +24,9 @@ class page_server final : public server, handler {
  public:
   explicit page_server(server_options options) : options_(std::move(options)) {}
 
-  absl::Status listen(std::unique_ptr<socket_holder> socket) {
+  absl::Status listen(const listening_sockets& sockets) {
     const listener_options limits{.max_body_bytes = 32 << 10, .timeout = options_.timeout};
-    TROUPE_TRY_LET(listener_, listener::start(std::move(socket), limits, *this));
+    TROUPE_TRY_LET(listener_, listener::start(sockets, limits, *this));
     return absl::OkStatus();
   }
 
@@ -83,11 +83,11 @@ absl::StatusOr<std::unique_ptr<server>> server::start(server_options options) {
   options.names.insert(options.at.host);
   absl::Status why = absl::InvalidArgumentError("it has no port");
   for (; options.ports > 0 && options.at.port != 0; --options.ports, ++options.at.port) {
-    auto socket = listen_on(options.at);
-    why = socket.status();
+    const auto sockets = listen_on(options.at);
+    why = sockets.status();
     if (!why.ok()) continue;
     auto made = std::make_unique<page_server>(std::move(options));
-    TROUPE_TRY(made->listen(*std::move(socket)));
+    TROUPE_TRY(made->listen(*sockets));
     return made;
   }
   return absl::UnavailableError(absl::StrCat("cannot listen on ", at, ": ", why.message()));

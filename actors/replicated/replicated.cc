@@ -95,6 +95,7 @@ absl::Status serve_api(raft node, const actor_description& what, duration timeou
 absl::StatusOr<raft> start_member_with_api(caf::actor_system& system, const actor_description& what,
                                            member_options options, std::shared_ptr<machine> m) {
   TROUPE_TRY_LET(const auto port, api_port::open(system, options));
+  options.pages = api_port::with_readiness(port, options.pages);
   options.api = {};  // start_member refuses it, since it knows no types
   TROUPE_TRY_LET(auto node, start_member(system, options, std::move(m)));
   auto served = port ? serve_api(node, what, options.request_timeout, *port) : absl::OkStatus();

@@ -1,5 +1,6 @@
 """Who may use the API port, and what it does with HTTP as clients send it."""
 
+import contextlib
 import http.client
 import pathlib
 import re
@@ -18,6 +19,17 @@ FIRST, SECOND = 'first-0123456789', 'second-0123456789'
 def statuses_until_closed(connection):
     with connection.makefile('rb') as stream:
         return [int(status) for status in re.findall(rb'HTTP/1.1 (\d+)', stream.read())]
+
+
+def await_readiness(pages, status, words):
+    def says_so():
+        with contextlib.suppress(ConnectionError), contextlib.closing(
+                http.client.HTTPConnection(pages, timeout=60)) as connection:
+            connection.request('GET', '/readyz')
+            response = connection.getresponse()
+            return response.status == status and words in response.read().decode()
+        return False
+    nodes.await_until(f'{status} {words}', says_so, 60)
 
 
 class PortTest(unittest.TestCase):
@@ -49,13 +61,13 @@ class PortTest(unittest.TestCase):
         self.assertEqual(host.call('/shelf/put', method='GET')[0], 405)
         self.assertEqual(host.call('/shelf/look', Host='localhost:1'), (200, 0))
 
-    def test_tokens_change_while_it_serves_over_tls(self):
+    def start_with_tls(self, kind, *flags):
         folder = nodes.make_dir()
         subprocess.run(['actors/network/tls/make_certificates', folder, 'api=127.0.0.1'],
                        check=True)
         tokens = pathlib.Path(folder, 'tokens')
         tokens.write_text(f'# ann\r\n{FIRST}\r\n', 'utf-8-sig')
-        host, = hosts.make(self, 'actor', 1, f'--troupe.api-token-file={tokens}',
+        host, = hosts.make(self, kind, 1, *flags, f'--troupe.api-token-file={tokens}',
                            f'--troupe.api-tls-cert={folder}/api.crt',
                            f'--troupe.api-tls-key={folder}/api.key')
         context = ssl.create_default_context(cafile=f'{folder}/authority.crt')
@@ -63,6 +75,10 @@ class PortTest(unittest.TestCase):
         host.connect = lambda: http.client.HTTPSConnection('127.0.0.1', host.api_port,
                                                            context=context)
         host.start().await_api(Authorization='Bearer ' + FIRST)
+        return host, tokens
+
+    def test_tokens_change_while_it_serves_over_tls(self):
+        host, tokens = self.start_with_tls('actor')
 
         def status_with(token):
             return host.call('/shelf/look', ' ' * 100_000 + '{}', Host='any.example',
@@ -85,6 +101,32 @@ class PortTest(unittest.TestCase):
         self.assertEqual(status_with(SECOND), 401)
         tokens.write_text(FIRST)
         nodes.await_until('the next token', lambda: status_with(FIRST) == 200, 60)
+
+    def test_a_host_with_data_starts_unready_with_a_bad_file_and_recovers(self):
+        for kind, path in ('actor', '/shelf/put'), ('entities', '/shelf/a/put'):
+            pages = f'127.0.0.1:{nodes.free_ports()}'
+            host, tokens = self.start_with_tls(kind, f'--troupe.http-address={pages}')
+            key = tokens.with_name('api.key')
+            host.kill()
+            good_key = key.read_bytes()
+            key.write_text('no key')
+            tokens.unlink()
+            host.start()
+            await_readiness(pages, 503, 'api-token-file: ')
+            self.assertIn('lets no caller in', host.log())
+            tokens.write_text(FIRST)
+            await_readiness(pages, 503, 'api-tls-cert: ')
+            self.assertRaises(OSError, host.call, path, Authorization='Bearer ' + FIRST)
+            self.assertEqual(statuses_until_closed(self.send(host, PUT + b'\r\n')), [])
+            key.write_bytes(good_key)
+            await_readiness(pages, 200, '')
+            self.assertEqual(host.call(path, Authorization='Bearer ' + FIRST), (200, 1))
+            host.kill()
+            tokens.write_text(FIRST + '\nshort')
+            host.start()
+            await_readiness(pages, 503, 'api-token-file: line 2')
+            self.assertEqual(host.call(path, Authorization='Bearer ' + FIRST)[0], 503)
+            host.kill()
 
     def test_takes_chunks_expect_and_pipelined_requests(self):
         host, = hosts.start(self, 'actor', 1)

@@ -167,7 +167,8 @@ set(troupe_library_units
     actors/network/transport/envelope.cc
     actors/network/transport/inbox.cc
     actors/network/transport/transport_network.cc"
-  "actors/operations/api/api_operation.cc
+  "actors/operations/api/api_certificate.cc
+    actors/operations/api/api_operation.cc
     actors/operations/api/api_port.cc
     actors/operations/api/openapi.cc
     actors/operations/api/token_file.cc"
@@ -783,6 +784,7 @@ set(troupe_headers
   "actors/network_options.h"
   "actors/node.h"
   "actors/node_config.h"
+  "actors/operations/api/api_certificate.h"
   "actors/operations/api/api_operation.h"
   "actors/operations/api/api_port.h"
   "actors/operations/api/openapi.h"

@@ -102,7 +102,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   if (ready.ok() && !options.join.empty()) ready = watch_join(host, options, how, founded_at);
   room.reset();
   if (ready.ok() && place.http)
-    ready = serve_pages(host, options.pages, *place.http, certificates.tls);
+    ready = serve_pages(host, api_port::with_readiness(api, options.pages), *place.http,
+                        certificates.tls);
   if (ready.ok()) ready = publish_within(wait_for_port, host, place.listen, how, options.network);
   if (ready.ok()) return host;
   host.shutdown(std::chrono::seconds(10));

@@ -1,6 +1,7 @@
 #include "actors/operations/api/api_port.h"
 
 #include <netinet/in.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -14,6 +15,8 @@
 #include "actors/operations/service/stop_signals.h"
 #include "actors/protocol/messages/patience.h"
 #include "proto/trace.h"
+#include "storage/engine_check.h"
+#include "storage/identity.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -38,18 +41,23 @@ bool is_bound_to_loopback(const std::unique_ptr<socket_holder>& socket) {
                                       : IN6_IS_ADDR_LOOPBACK(&own.v6.sin6_addr);
 }
 
-// Null without a certificate.
-absl::StatusOr<std::shared_ptr<tls_settings>> load_api_certificate(caf::actor_system& system,
-                                                                   const api_port_options& o) {
-  if (o.tls_cert.empty() != o.tls_key.empty())
-    return wrong_api_option("api-tls-cert", "goes with api-tls-key");
-  if (o.tls_cert.empty()) return nullptr;
-  auto tls = tls_settings::load({o.tls_cert, o.tls_key, ""});
-  if (!tls.ok()) return wrong_api_option("api-tls-cert", tls.status().message());
-  if (const auto why = (*tls)->server_fault(); !why.empty())
-    TROUPE_EVENT(warn) << "api-tls-cert: clients will refuse it: " << why;
-  spawn_certificate_watcher(system, *tls);
-  return tls;
+template <class File>
+std::shared_ptr<File> read_and_watch(caf::actor_system& system, auto paths) {
+  auto file = std::make_shared<File>(std::move(paths));
+  file->refresh();
+  spawn_credential_watcher(system, [weak = std::weak_ptr(file)] {
+    const auto watched = weak.lock();
+    if (watched) watched->refresh();
+    return watched != nullptr;
+  });
+  return file;
+}
+
+bool has_run_in(const std::string& data_dir) {
+  const auto has = [&](const char* name) {
+    return ::access(absl::StrCat(data_dir, "/", name).c_str(), F_OK) == 0;
+  };
+  return has(storage::identity_file) || has(storage::host_identity_file);
 }
 
 // The IETF's draft puts the key in quotes, and most clients do not. Two such headers have been
@@ -77,28 +85,47 @@ absl::StatusOr<std::shared_ptr<api_port>> api_port::open(caf::actor_system& syst
                                                          const member_options& options) {
   if (options.api.address.empty()) return nullptr;
   auto port = std::make_shared<api_port>();
-  if (!options.api.token_file.empty())
-    TROUPE_TRY(port->read_tokens(system, options.api.token_file));
-  TROUPE_TRY(port->listen(system, options));
+  TROUPE_TRY(port->read_credentials(system, options));
+  TROUPE_TRY(port->listen(options));
   return port;
 }
 
-absl::Status api_port::read_tokens(caf::actor_system& system, const std::string& path) {
-  tokens_ = std::make_shared<token_file>(path);
-  if (const auto read = tokens_->read(); !read.ok())
-    return wrong_api_option("api-token-file", read.message());
-  // That is how an operator revokes all tokens, and the other hosts still need these replicas.
-  if (tokens_->empty())
+// A file may have gone bad while the host ran, and the other hosts still need these replicas.
+absl::Status api_port::read_credentials(caf::actor_system& system, const member_options& options) {
+  const auto& o = options.api;
+  if (o.tls_cert.empty() != o.tls_key.empty())
+    return wrong_api_option("api-tls-cert", "goes with api-tls-key");
+  if (!o.token_file.empty()) tokens_ = read_and_watch<token_file>(system, o.token_file);
+  if (!o.tls_cert.empty())
+    certificate_ = read_and_watch<api_certificate>(system, tls_files{o.tls_cert, o.tls_key, ""});
+  if (const auto why = fault_of_credentials(); !why.empty()) {
+    if (!has_run_in(options.data_dir)) return absl::InvalidArgumentError(why);
+    TROUPE_EVENT(warn) << why << "; the API port lets no caller in until that is mended";
+  } else if (tokens_ && tokens_->empty()) {  // that is how an operator revokes all tokens
     TROUPE_EVENT(warn) << "api-token-file: has no token, so the API port refuses every caller";
-  spawn_credential_watcher(system, [weak = std::weak_ptr(tokens_)] {
-    const auto file = weak.lock();
-    if (file) file->refresh_or_warn();
-    return file != nullptr;
-  });
+  }
   return absl::OkStatus();
 }
 
-absl::Status api_port::listen(caf::actor_system& system, const member_options& options) {
+std::string api_port::fault_of_credentials() const {
+  if (const auto why = tokens_ ? tokens_->fault() : ""; !why.empty())
+    return "api-token-file: " + why;
+  const auto why = certificate_ ? certificate_->fault() : "";
+  return why.empty() ? why : "api-tls-cert: " + why;
+}
+
+status_page_options api_port::with_readiness(const std::shared_ptr<api_port>& port,
+                                             status_page_options pages) {
+  if (!port || port->fault_of_credentials().empty()) return pages;  // a fault never returns
+  pages.why_unready = [weak = std::weak_ptr(port), of_program = pages.why_unready] {
+    const auto open = weak.lock();
+    const auto why = open ? open->fault_of_credentials() : "";
+    return why.empty() && of_program ? of_program() : why;
+  };
+  return pages;
+}
+
+absl::Status api_port::listen(const member_options& options) {
   constexpr std::chrono::seconds timeout(10);
   // Above the minute of common load balancers, so that those close an idle connection first.
   constexpr std::chrono::seconds idle_timeout(75);
@@ -107,23 +134,23 @@ absl::Status api_port::listen(caf::actor_system& system, const member_options& o
   const auto at = parse_endpoint(o.address).value_or(endpoint());
   if (o.max_connections == 0) return wrong_api_option("api-max-connections", "must be at least 1");
   own_name_ = at.host;
-  TROUPE_TRY_LET(const auto tls, load_api_certificate(system, o));
   const auto sockets = listen_on(at);
   if (!sockets.ok())
-    return absl::UnavailableError(
-        absl::StrCat("api-address: cannot listen on ", o.address, ": ", sockets.status().message()));
+    return absl::UnavailableError(absl::StrCat("api-address: cannot listen on ", o.address, ": ",
+                                               sockets.status().message()));
   if (!std::ranges::all_of(*sockets, is_bound_to_loopback)) {
     if (!tokens_)
       return wrong_api_option("api-address", "without api-token-file it must be a loopback ",
                               "address, such as 127.0.0.1");
-    if (!tls) TROUPE_EVENT(warn) << "without api-tls-cert, the API's tokens travel unencrypted";
+    if (!certificate_)
+      TROUPE_EVENT(warn) << "without api-tls-cert, the API's tokens travel unencrypted";
   }
-  const http::listener_options limits{.tls = tls,
-                                      .max_connections = o.max_connections,
-                                      .max_body_bytes = 1 << 20,
-                                      .timeout = timeout,
-                                      .handler_timeout = bounded(options.request_timeout) + timeout,
-                                      .idle_timeout = idle_timeout};
+  http::listener_options limits{.max_connections = o.max_connections,
+                                .max_body_bytes = 1 << 20,
+                                .timeout = timeout,
+                                .handler_timeout = bounded(options.request_timeout) + timeout,
+                                .idle_timeout = idle_timeout};
+  if (certificate_) limits.accept_tls = [this] { return certificate_->accept(); };
   TROUPE_TRY_LET(listener_, http::listener::start(*sockets, limits, *this));
   TROUPE_EVENT(info) << "the API port listens on " << o.address;
   return absl::OkStatus();
@@ -175,6 +202,7 @@ std::optional<http::reply> api_port::check(const http::request& head) {
 std::optional<http::reply> api_port::check_caller(const http::request& head) const {
   if (tokens_) {
     if (tokens_->accepts(head.header("authorization"))) return std::nullopt;
+    if (!tokens_->fault().empty()) return api_error(503, "this host cannot read its tokens");
     return with_header(api_error(401, "send a valid token as `Authorization: Bearer TOKEN`"),
                        "WWW-Authenticate: Bearer");
   }

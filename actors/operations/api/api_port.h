@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/member_options.h"
+#include "actors/operations/api/api_certificate.h"
 #include "actors/operations/api/api_operation.h"
 #include "actors/operations/api/token_file.h"
 #include "actors/protocol/edge/stopping.h"
@@ -22,13 +23,18 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   static absl::StatusOr<std::shared_ptr<api_port>> open(caf::actor_system& system,
                                                         const member_options& options);
 
+  // Returns `pages`, made unready while `port` lacks its tokens or certificate. `port` may be null.
+  static status_page_options with_readiness(const std::shared_ptr<api_port>& port,
+                                            status_page_options pages);
+
   absl::Status add(api_operation operation);
   // The port closes when `root` exits. `hook` is that of its node or host.
   absl::Status serve(const caf::actor& root, shutdown_hook& hook);
 
  private:
-  absl::Status listen(caf::actor_system& system, const member_options& options);
-  absl::Status read_tokens(caf::actor_system& system, const std::string& path);
+  absl::Status read_credentials(caf::actor_system& system, const member_options& options);
+  std::string fault_of_credentials() const;
+  absl::Status listen(const member_options& options);
 
   std::optional<http::reply> check(const http::request& head) override;
   std::optional<http::reply> check_caller(const http::request& head) const;
@@ -45,8 +51,9 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   std::atomic<bool> serves_ = false;
 
   std::string own_name_;
-  std::shared_ptr<token_file> tokens_;         // may be null
-  std::vector<std::function<void()>> unsent_;  // at most one for each connection
+  std::shared_ptr<token_file> tokens_;            // may be null
+  std::shared_ptr<api_certificate> certificate_;  // may be null
+  std::vector<std::function<void()>> unsent_;     // at most one for each connection
   std::unique_ptr<http::listener> listener_;
 };
 

@@ -48,9 +48,19 @@ absl::Status token_file::read() {
   return absl::OkStatus();
 }
 
-void token_file::refresh_or_warn() {
-  if (const auto now = read(); std::exchange(last_refresh_, now) != now && !now.ok())
+void token_file::refresh() {
+  const auto now = read();
+  const bool is_new = std::exchange(last_refresh_, now) != now;
+  const std::lock_guard lock(mutex_);
+  if (!fault_.empty())
+    fault_ = std::string(now.message());
+  else if (is_new && !now.ok())
     TROUPE_EVENT(warn) << "api-token-file: " << now.message() << "; the earlier tokens stay valid";
+}
+
+std::string token_file::fault() const {
+  const std::lock_guard lock(mutex_);
+  return fault_;
 }
 
 bool token_file::empty() const {

@@ -43,7 +43,7 @@ void reply_inbox::deliver_all() {
 connection::connection(tcp_socket socket, connection_set& all)
     : all_(all),
       socket_(std::move(socket)),
-      tls_(all.options.tls ? all.options.tls->accept() : nullptr),
+      tls_(all.options.accept_tls ? all.options.accept_tls() : nullptr),
       timer_(socket_.get_executor()) {}
 
 void connection::start() {

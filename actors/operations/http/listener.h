@@ -48,7 +48,7 @@ struct listener_options {
   static constexpr size_t max_head_bytes = 32 << 10;  // browsers send other local servers' cookies
   static constexpr size_t max_buffered_bytes = 256 << 20;  // of all bodies and responses
 
-  std::shared_ptr<tls_settings> tls = nullptr;
+  std::function<std::unique_ptr<tls_session>()> accept_tls = {};  // empty: connections are plain
   // They also get at most a quarter of the file descriptors, since the log needs some.
   size_t max_connections = 64;
   size_t max_body_bytes = 0;

@@ -155,6 +155,8 @@ absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_op
     TROUPE_EVENT(warn) << why;
     service::startup::report_waiting(why);
   }
+  // Another host's refusal, or a failure of this one, may be gone at the next start.
+  if (absl::IsFailedPrecondition(made)) return absl::AbortedError(made.message());
   TROUPE_TRY(made);
   *has_shards = true;
   return host;

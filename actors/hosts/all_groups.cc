@@ -59,7 +59,15 @@ std::string why_needed(const all_groups& s, node_id host) {
                       count > max_named ? ", ..." : "");
 }
 
+bool is_complete(const all_groups& s) {
+  for (const auto& [host, reply] : s.hosts.replies)
+    for (const auto other : reply.reached())
+      if (!s.hosts.has_answered(node_id(other))) return false;
+  return !s.hosts.replies.empty();
+}
+
 std::set<std::string> groups_down_everywhere(const all_groups& s) {
+  if (!is_complete(s)) return {};
   std::set<std::string> down;
   bool has_service = false;
   for (const auto& [name, group] : s.groups) {

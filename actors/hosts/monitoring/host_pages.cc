@@ -1,4 +1,5 @@
-// The pages of a host of groups. They come from the boards of its replicas, and ask no actor.
+// The pages of a host of groups. They come from the boards of its replicas, and only /may-stop
+// waits for an actor.
 #include <algorithm>
 #include <mutex>
 #include <utility>

@@ -5,32 +5,26 @@
 #include "actors/hosts/all_groups.h"
 
 namespace troupe::monitoring {
-namespace {
-
-// A host that runs and is too busy to answer may serve any group.
-std::set<std::string> survey_outage(const planning::host_parts& host) {
-  const auto found = survey_all(host.admin(std::chrono::seconds(2)));
-  for (const auto& [id, address] : found.known)
-    if (host.reaches(id) && !found.hosts.has_answered(id)) return {};
-  return groups_down_everywhere(found);
-}
-
-}  // namespace
 
 std::optional<std::set<std::string>> outage_watch::update(const planning::host_parts& host,
                                                           bool has_outage) {
-  if (!has_outage) *this = {};
+  if (!has_outage) {
+    survey_ = {};
+    return down_ = std::nullopt;
+  }
   if (survey_.valid() && survey_.wait_for(duration()) == std::future_status::ready)
     down_ = survey_.get();
   const auto now = host.threads->now();
-  if (!has_outage || survey_.valid() || now < next_survey_) return down_;
+  if (survey_.valid() || now < next_survey_) return down_;
   // A survey of thousands of groups keeps the hosts busy.
   next_survey_ =
       now + std::chrono::seconds(1) +
       static_cast<int64_t>(host.replicas->count_records()) * std::chrono::milliseconds(2);
   const auto result = std::make_shared<std::promise<std::set<std::string>>>();
   survey_ = result->get_future();
-  const auto survey = [host, result] { result->set_value(survey_outage(host)); };
+  const auto survey = [host, result] {
+    result->set_value(groups_down_everywhere(survey_all(host.admin(std::chrono::seconds(2)))));
+  };
   if (!host.threads->launch(*host.system, "troupe.outage", survey).ok()) result->set_value({});
   return down_;
 }

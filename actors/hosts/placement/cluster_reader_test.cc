@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/hosts/all_groups.h"
+#include "actors/hosts/last_announcement.h"
 #include "actors/hosts/placement/cluster_map_machine.h"
 #include "actors/hosts/placement/group_records.h"
 #include "actors/hosts/placement/readiness.h"
@@ -139,6 +140,9 @@ TEST_F(cluster_reader_test, a_group_is_down_everywhere_only_beside_another_that_
   EXPECT_TRUE(down().empty());
   obstruct(3);
   EXPECT_EQ(down(), std::set{name});
+  first.add_reached(9);
+  EXPECT_TRUE(down().empty()) << "host 9 runs, and may serve it";
+  first.clear_reached();
   other.mutable_group()->set_name(system_group);
   EXPECT_TRUE(down().empty());
 }

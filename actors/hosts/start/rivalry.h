@@ -1,9 +1,9 @@
 // Which of two clusters with the same `join` is ready. No actor, clock or I/O.
 //
-// One name must not lead clients to two sets of data. The older cluster has precedence, since the
-// younger was founded by hosts that could not see it. A restored or recovered cluster counts as the
-// oldest, so hosts that return from before do not take it out of service. Among clusters of one
-// age, one with a planner has precedence, and then the one with the greater id.
+// One name must not lead clients to two sets of data. A cluster with a planner has precedence, so a
+// stray host takes no cluster out of service. Next comes the older cluster, since the younger was
+// founded by hosts that could not see it, and then the greater id. A restored or recovered cluster
+// counts as the oldest.
 #pragma once
 
 #include <span>
@@ -30,8 +30,8 @@ class rivalry {
 
  private:
   proto::Standing standing_;
-  // The host then yields until its restart. Otherwise it would take over the clients whenever the
-  // older cluster is down.
+  // A host that has met an older cluster with a planner yields until its restart. Otherwise it
+  // would take over the clients whenever that cluster is down.
   bool has_met_older_ = false;
 };
 

@@ -43,6 +43,18 @@ TEST(rivalry_test, the_older_cluster_takes_over_when_the_younger_has_yielded_and
   EXPECT_TRUE(older.is_ready());
   younger.scan();
   EXPECT_FALSE(younger.is_ready());
+  older.hears_planner = false;
+  older.scan(younger);
+  EXPECT_TRUE(older.is_ready());
+}
+
+TEST(rivalry_test, a_stray_host_of_an_older_cluster_takes_no_cluster_out_of_service) {
+  contender live(1, 200), stray(2, 100);
+  stray.hears_planner = false;
+  live.scan();
+  stray.scan(live);
+  live.scan(stray);
+  EXPECT_TRUE(live.is_ready() && !stray.is_ready());
 }
 
 TEST(rivalry_test, a_host_from_before_a_restore_does_not_take_the_restored_cluster_out_of_service) {

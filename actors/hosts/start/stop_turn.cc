@@ -16,12 +16,11 @@ void announce_turn(const planning::host_parts& host, stop_turn turn) {
   if (const auto context = host.context.lock()) context->turn = turn;
 }
 
-// A host that does not even answer itself helps no group.
 std::string why_it_must_stay(const planning::host_parts& host) {
-  const auto found = survey_all(host.admin(std::chrono::seconds(2)));
+  const auto found = survey_all(host.admin(std::chrono::seconds(4)));
+  if (!found.hosts.has_answered(host.id)) return "the host does not list its groups in time";
   const auto is_leaving = [](const auto& entry) { return entry.second.is_leaving(); };
-  if (!found.hosts.has_answered(host.id) || std::ranges::all_of(found.hosts.replies, is_leaving))
-    return "";
+  if (is_complete(found) && std::ranges::all_of(found.hosts.replies, is_leaving)) return "";
   return why_needed(found, host.id);
 }
 

@@ -16,6 +16,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/operations/service/periodic.h"
+#include "actors/operations/service/startup.h"
 #include "actors/operations/status/resident_memory.h"
 #include "actors/protocol/edge/exits.h"
 #include "actors/raft.h"
@@ -59,7 +60,7 @@ bool has_input() {
 void serve(const subject& what, const service_hooks& hooks, stop_signals& signals) {
   tell_service_manager("READY=1");
   await_stop(signals, what.answers, hooks.on_reload);
-  // Each step of the stop has its own deadline.
+  // The service manager has a timeout of its own for the stop.
   std::optional<watchdog> alive;
   start_threads([&] { alive.emplace([](auto) { return true; }); }).IgnoreError();
   if (stop_signals::is_stopping()) {
@@ -100,6 +101,7 @@ void await_stop(stop_signals& signals, watchdog::check answers,
 
 void run(const subject& what, const service_hooks& hooks) {
   stop_signals signals;
+  startup::hand_over();
   raise_descriptor_limit();
   what.root->attach_functor(signals.trigger());
   uint64_t after_last_trim = 0;

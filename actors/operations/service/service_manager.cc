@@ -33,6 +33,8 @@ std::chrono::microseconds wanted_interval() {
 
 }  // namespace
 
+bool has_service_manager() { return !variable("NOTIFY_SOCKET").empty(); }
+
 void tell_service_manager(const std::string& state) {
   const auto at = variable("NOTIFY_SOCKET");
   sockaddr_un address{};

@@ -11,6 +11,8 @@
 
 namespace troupe::service {
 
+bool has_service_manager();
+
 // "READY=1" or "STOPPING=1". From any thread.
 void tell_service_manager(const std::string& state);
 

@@ -15,7 +15,7 @@ namespace {
 struct startups {
   std::mutex mutex;
   size_t count = 0;
-  std::optional<watchdog> while_waiting;
+  std::optional<watchdog> after_ready;
 };
 
 // It is never destroyed, since another thread may exit the process during a start.
@@ -53,9 +53,10 @@ startup::~startup() {
   auto& all = all_startups();
   const std::lock_guard lock(all.mutex);
   if (--all.count > 0) return;
-  if (all.while_waiting) tell_service_manager("STATUS=");
-  all.while_waiting.reset();
-  replace_handler(SIGHUP, ignore_signal, SIG_DFL);
+  if (all.after_ready)
+    tell_service_manager("STATUS=");
+  else
+    replace_handler(SIGHUP, ignore_signal, SIG_DFL);
   if (!is_first_process()) replace_handler(SIGTERM, exit_on_signal, SIG_DFL);
 }
 
@@ -64,9 +65,15 @@ void startup::report_waiting(const std::string& why) {
   const std::lock_guard lock(all.mutex);
   // A line break would begin another message.
   tell_service_manager("READY=1\nSTATUS=" + absl::Utf8SafeCHexEscape(why));
-  if (all.count == 0 || all.while_waiting) return;
+  if (!has_service_manager() || all.after_ready) return;
   // Without a thread, the service manager restarts the process, which is the best remedy.
-  start_threads([&] { all.while_waiting.emplace([](auto) { return true; }); }).IgnoreError();
+  start_threads([&] { all.after_ready.emplace([](auto) { return true; }); }).IgnoreError();
+}
+
+void startup::hand_over() {
+  auto& all = all_startups();
+  const std::lock_guard lock(all.mutex);
+  all.after_ready.reset();
 }
 
 }  // namespace troupe::service

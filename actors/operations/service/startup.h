@@ -20,7 +20,10 @@ class startup {
 
   // The start waits for other machines, which may only be started when this one is done. So the
   // service manager is told that the process is ready, why it waits, and that it stays alive.
+  // From then on it expects pings and may send SIGHUP, so both are taken care of until hand_over().
   static void report_waiting(const std::string& why);
+  // For run_until_stopped, which has its own handlers and watchdog.
+  static void hand_over();
 };
 
 }  // namespace troupe::service

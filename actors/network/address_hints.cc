@@ -96,4 +96,14 @@ std::vector<address_hint> address_hints::to_pass_on() const {
   return found;
 }
 
+void copy_detector::note(uint64_t peer, const std::vector<address_hint>& hints) {
+  const auto earlier = std::exchange(suspects_, {});
+  copies_.clear();
+  for (const auto& hint : hints) {
+    if (hint.process == peer) continue;
+    suspects_.insert(hint.process);
+    if (earlier.contains(hint.process)) copies_.insert(hint.process);
+  }
+}
+
 }  // namespace troupe

@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -62,6 +63,18 @@ class address_hints {
   // By connection. A newer one has a higher number.
   std::map<uint64_t, address_hint, std::greater<>> of_callers_;
   std::map<uint64_t, std::vector<address_hint>, std::greater<>> passed_on_;
+};
+
+// Finds the processes that claim a peer's address while the peer runs, such as a clone of its
+// machine. Such a copy must not take the peer's place when the peer restarts.
+class copy_detector {
+ public:
+  // Call it while connected to the process `peer`, at intervals that no dead connection outlasts.
+  void note(uint64_t peer, const std::vector<address_hint>& hints);
+  bool is_copy(const address_hint& hint) const { return copies_.contains(hint.process); }
+
+ private:
+  std::set<uint64_t> suspects_, copies_;
 };
 
 }  // namespace troupe

@@ -133,6 +133,18 @@ TEST_F(address_hints_test, a_hint_ends_with_its_connection) {
   EXPECT_TRUE(eventually([&] { return hints->about("db2:1").empty(); }));
 }
 
+TEST(address_hint_test, a_process_that_claims_an_address_beside_its_living_owner_is_a_copy) {
+  const address_hint owner{"db2:1", "10.0.0.2", 7}, clone{"db2:1", "10.0.0.3", 8},
+      successor{"db2:1", "10.0.0.4", 9};
+  copy_detector copies;
+  copies.note(owner.process, {owner, clone});
+  copies.note(owner.process, {owner, clone, successor});
+  EXPECT_TRUE(copies.is_copy(clone));
+  EXPECT_FALSE(copies.is_copy(owner) || copies.is_copy(successor));
+  copies.note(successor.process, {clone, successor});
+  EXPECT_TRUE(copies.is_copy(clone));
+}
+
 TEST(address_hint_test, a_name_or_the_loopback_address_of_another_machine_is_no_hint) {
   address_hints hints;
   hints.add_caller(1, "10.0.0.2", {"db2:1", "127.0.0.1", 7});

@@ -156,14 +156,19 @@ bool channel::on_handshake() {
   other_ = theirs->node;
   stage_ = stage::open;
   if (accepted_) {
-    greet();
     take_hint(*theirs);
+    greet();  // it may end the channel, which forgets the hint
     send(options_.listener, greeted{options_.number});
   } else if (theirs->server == 0) {
     answer({nullptr, {}, "no actor is published there"});
   } else {
     remote_server_ = proxy::make(system(), address(), proxies_, theirs->server);
-    answer({remote_server_, std::move(theirs->interface), {}, {}, theirs->self.process});
+    answer({remote_server_,
+            std::move(theirs->interface),
+            {},
+            {},
+            theirs->self.process,
+            theirs->greeting.from});
   }
   return true;
 }

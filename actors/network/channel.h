@@ -48,6 +48,7 @@ struct greeting {
   // In place of `interface`, from a connection that is no channel: the requests that it lacks.
   std::set<std::type_index> unknown = {};
   uint64_t process = 0;  // as in address_hint; 0: it has not said
+  node_id node = {};     // 0: likewise, or it has no id yet
 };
 
 // A channel's notice to its listener that the other side has greeted. If it was refused, the notice

@@ -68,8 +68,12 @@ void line::connect() {
 }
 
 void line::follow_hint() {
-  if (remote_) return;
-  const auto known = hints_->about(options_.address);
+  auto known = hints_->about(options_.address);
+  if (remote_) {
+    copies_.note(peer_process_, known);
+    return look_for_copies_later();
+  }
+  std::erase_if(known, [this](const auto& hint) { return copies_.is_copy(hint); });
   if (known.empty()) {
     by_hint_.backoff.reset();
     return try_later(by_hint_);
@@ -77,6 +81,10 @@ void line::follow_hint() {
   hint_ = known[hints_tried_++ % known.size()];
   const auto port = parse_endpoint(options_.address).value_or(endpoint()).port;
   dial(by_hint_, {hint_.ip, port}, hint_timeout);
+}
+
+void line::look_for_copies_later() {
+  by_hint_.next_attempt.set(self_, self_->clock().now() + 2 * connection_timeout(options_.timing));
 }
 
 // Whatever is dialed, the certificate must be for the peer's address.
@@ -122,6 +130,8 @@ void line::on_greeting(route& by, const greeting& g) {
   if (const auto why = objection_to(by, g); !why.empty()) return retry(by, why);
   if (!remote_) return use(by, g);
   if (&by == &by_hint_ || g.process == hint_.process) return by.close();
+  // The name is out of date, and another node has taken its IP address.
+  if (g.node != peer_id_) return retry(by, "another node answers");
   successor_ = g;
   by_hint_.close();
 }
@@ -136,9 +146,11 @@ void line::use(route& by, const greeting& g) {
   remote_ = caf::actor_cast<peer_actor>(g.server);
   // When the proxy is dead already, this fires at once.
   self_->monitor(watched());
-  by.backoff.reset();
+  peer_id_ = g.node;
+  peer_process_ = g.process;
   by_hint_.backoff.reset();
   hints_tried_ = 0;
+  if (hints_) look_for_copies_later();
   last_failure_.clear();
   if (options_.on_attempt) options_.on_attempt("");
 }
@@ -158,6 +170,7 @@ bool line::on_down(const caf::down_msg& m) {
     return true;
   }
   report("the connection was lost");
+  by_name_.backoff.reset();  // the name gets its head start
   try_later(by_name_);
   if (hints_) try_later(by_hint_);
   return true;

@@ -11,7 +11,7 @@
 //
 // If the peer's address is a name that does not lead to it at once, the line also follows the hints
 // of address_hints.h, by a second such cycle. That connection passes the same checks. The name has
-// the last word: the line goes on dialing it, and moves if the peer answers there as another
+// the last word: the line dials it until the peer answers there, and moves if that is another
 // process.
 #pragma once
 
@@ -94,6 +94,7 @@ class line {
 
   void connect();
   void follow_hint();
+  void look_for_copies_later();
   void dial(route& by, const endpoint& to, duration timeout);
   std::shared_ptr<const network_identity> identity(const route& by) const;
   void greet(route& by, caf::actor channel);
@@ -114,12 +115,15 @@ class line {
   route by_name_, by_hint_;
   route* used_ = nullptr;  // by `remote_`
   peer_actor remote_;
+  node_id peer_id_;  // these two are as in its greeting
+  uint64_t peer_process_ = 0;
   std::set<std::type_index> unknown_;  // the requests that the peer's version does not have
   bool has_groups_ = false;
   std::string last_failure_;
   std::shared_ptr<address_hints> hints_;  // null: the address needs none
   address_hint hint_;                     // the last that was followed
   size_t hints_tried_ = 0;
+  copy_detector copies_;
   std::optional<greeting> successor_;  // by name, while the connection by hint is being closed
 };
 

@@ -15,11 +15,17 @@ from testing.process import nodes
 
 
 def await_service(host):
-    """Until run_until_stopped handles SIGTERM."""
-    def handles_sigterm():
+    """Until run_until_stopped has its handlers. A start already has one for SIGTERM."""
+    def handles_sigint():
         status = pathlib.Path(f'/proc/{host.process.pid}/status').read_text('ascii')
-        return int(re.search(r'SigCgt:\s*(\w+)', status)[1], 16) >> (signal.SIGTERM - 1) & 1
-    nodes.await_until('the handler of SIGTERM', handles_sigterm, 120)
+        return int(re.search(r'SigCgt:\s*(\w+)', status)[1], 16) >> (signal.SIGINT - 1) & 1
+    nodes.await_until('the handler of SIGINT', handles_sigint, 120)
+
+
+def has_ipv6():
+    with contextlib.suppress(OSError), socket.create_server(('::1', 0), family=socket.AF_INET6):
+        return True
+    return False
 
 
 def with_fake_resolver(host, *variables):
@@ -78,9 +84,7 @@ class LimitsTest(unittest.TestCase):
                 host.kill()
 
     def test_each_port_listens_on_all_addresses_of_its_name_that_the_machine_has(self):
-        port, own = nodes.free_ports(3), ['127.0.0.1', '127.0.0.2']
-        with contextlib.suppress(OSError), socket.create_server(('::1', 0), family=socket.AF_INET6):
-            own.append('::1')
+        port, own = nodes.free_ports(3), ['127.0.0.1', '127.0.0.2'] + ['::1'] * has_ipv6()
         host = hosts.Host(self, 'actor', 1, port, f'--troupe.address=several:{port}',
                           f'--troupe.http-address=several:{port + 1}',
                           f'--troupe.api-address=several:{port + 2}')
@@ -93,10 +97,17 @@ class LimitsTest(unittest.TestCase):
                     connection.request('GET', path)
                     self.assertEqual(connection.getresponse().status, 200)
 
-    def test_without_tokens_every_address_of_the_api_must_be_loopback(self):
-        host, = hosts.make(self, 'actor', 1, f'--troupe.api-address=several:{nodes.free_ports()}')
-        self.assertEqual(with_fake_resolver(host, 'FAKE_ADDRESSES=::1 0.0.0.0').start().end(), 1)
+    def test_without_tokens_the_api_leaves_out_the_addresses_beyond_loopback(self):
+        port = nodes.free_ports()
+        host, = hosts.make(self, 'actor', 1, f'--troupe.api-address=several:{port}')
+        self.assertEqual(with_fake_resolver(host, 'FAKE_ADDRESSES=0.0.0.0').start().end(), 2)
         self.assertIn('must be a loopback address', host.log())
+        if not has_ipv6():
+            self.skipTest('the machine has no IPv6')
+        host, = hosts.make(self, 'actor', 1, f'--troupe.api-address=several:{port}')
+        await_service(with_fake_resolver(host, 'FAKE_ADDRESSES=0.0.0.0 ::1').start())
+        socket.create_connection(('::1', port), 60).close()
+        self.assertRaises(ConnectionRefusedError, socket.create_connection, ('127.0.0.1', port))
 
     def assert_stops_during_lookup(self, host):
         await_service(with_fake_resolver(host).start())

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <functional>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -134,17 +135,16 @@ absl::Status api_port::listen(const member_options& options) {
   const auto at = parse_endpoint(o.address).value_or(endpoint());
   if (o.max_connections == 0) return wrong_api_option("api-max-connections", "must be at least 1");
   own_name_ = at.host;
-  const auto sockets = listen_on(at);
+  auto sockets = listen_on(at);
   if (!sockets.ok())
     return absl::UnavailableError(absl::StrCat("api-address: cannot listen on ", o.address, ": ",
                                                sockets.status().message()));
-  if (!std::ranges::all_of(*sockets, is_bound_to_loopback)) {
-    if (!tokens_)
-      return wrong_api_option("api-address", "without api-token-file it must be a loopback ",
-                              "address, such as 127.0.0.1");
-    if (!certificate_)
-      TROUPE_EVENT(warn) << "without api-tls-cert, the API's tokens travel unencrypted";
-  }
+  if (!tokens_) std::erase_if(*sockets, std::not_fn(is_bound_to_loopback));
+  if (sockets->empty())
+    return wrong_api_option("api-address", "without api-token-file it must be a loopback ",
+                            "address, such as 127.0.0.1");
+  if (!certificate_ && !std::ranges::all_of(*sockets, is_bound_to_loopback))
+    TROUPE_EVENT(warn) << "without api-tls-cert, the API's tokens travel unencrypted";
   http::listener_options limits{.max_connections = o.max_connections,
                                 .max_body_bytes = 1 << 20,
                                 .timeout = timeout,

@@ -2,10 +2,10 @@
 # Runs the checks that take too long for CI (tools/docs/contributing.md).
 #
 # usage: testing/long_checks.sh [all] [upgrade] [asan] [tsan] [debug] [seeds] [fuzz] [gcc] [cmake]
-#                               [conda] [arm64] [debian]
+#                               [conda] [arm64] [debian] [kubernetes]
 #
 # The default is the first nine. The others download whole systems; conda needs a CAF 1.x at $CAF_ROOT,
-# and debian needs sudo.
+# debian needs sudo, and kubernetes needs root and micromamba.
 #
 # FIRST_SEED (default: random) and SEEDS (2000) choose the seeds; FUZZ_SECONDS (300) is for each decoder.
 set -uo pipefail
@@ -94,6 +94,16 @@ check_arm64() {
 
 check_debian() { sudo testing/bare_debian.sh 12 && sudo testing/bare_debian.sh 13; }
 
+# The shipped manifests on a real control plane (testing/kubernetes/README.md).
+check_kubernetes() {
+  local prefix=$scratch/kubernetes
+  ((EUID == 0)) || { skipped+=("kubernetes (its namespaces and mounts need root)") && return; }
+  micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
+    coredns etcd kubernetes-client=1.34 kubernetes-server=1.34 &&
+    tools/bazel test //testing/kubernetes:operations_test --test_output=streamed \
+      --test_env=KUBERNETES_BIN="$prefix/bin"
+}
+
 scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
@@ -102,7 +112,14 @@ for name in "$@"; do
   declare -F "check_$name" >/dev/null || { echo "$0: no check is called '$name'" >&2 && exit 2; }
 done
 
-failed=()
-for name in "$@"; do "check_$name" || failed+=("$name"); done
+passed=() failed=() skipped=()
+for name in "$@"; do
+  if ! "check_$name"; then
+    failed+=("$name")
+  elif [[ ${skipped[*]} != *"$name ("* ]]; then
+    passed+=("$name")
+  fi
+done
+((${#skipped[@]} == 0)) || echo "SKIPPED: ${skipped[*]}"
 ((${#failed[@]} == 0)) || { echo "FAILED: ${failed[*]}" && exit 1; }
-echo "passed: $*"
+echo "passed: ${passed[*]:-nothing}"

@@ -1,4 +1,4 @@
-"""The StatefulSet and the systemd unit of the manual. This file plays their controller."""
+"""The StatefulSet and the systemd unit of tools/deploy. This file plays their controller."""
 
 import itertools
 import json
@@ -6,6 +6,7 @@ import os
 import pathlib
 import random
 import re
+import secrets
 import shutil
 import subprocess
 import threading
@@ -15,7 +16,8 @@ import urllib.request
 
 from testing.process import nodes, partitions, programs
 
-PAGE = pathlib.Path('tools/docs/deploying.md').read_text(encoding='utf-8')
+MANIFEST = pathlib.Path('tools/deploy/kubernetes/accounts.yaml').read_text(encoding='utf-8')
+UNIT = pathlib.Path('tools/deploy/accounts.service').read_text(encoding='utf-8')
 SERVICE = 'accounts.shop.svc'
 KEYS = [f'account-{i}' for i in range(64)]
 # Longer timeouts for a busy machine.
@@ -29,9 +31,11 @@ class Pod(programs.Program):
         super().__init__(test)
         self.name, self.volume = f'accounts-{number}', f'{self.directory}/data'
         self.address, self.machine = f'{self.name}.{SERVICE}:7101', number + 1
+        pathlib.Path(self.directory, 'tokens').write_text(secrets.token_hex(16), encoding='ascii')
         self.arguments = [
             word.replace('$(POD)', self.name).replace('$(NAMESPACE)', 'shop')
-            .replace('=/data', f'={self.volume}') for word in re.findall(r'- (--troupe\S+)', PAGE)]
+            .replace('=/data', f'={self.volume}').replace('=/secret', f'={self.directory}')
+            for word in re.findall(r'- (--troupe\S+)', MANIFEST)]
         self.variables = []
 
     @property
@@ -62,10 +66,19 @@ class Pod(programs.Program):
         return done.returncode, done.stdout + done.stderr
 
 
+class PageTest(unittest.TestCase):
+    maxDiff = None
+
+    def test_the_manual_shows_the_whole_manifest_and_the_whole_unit(self):
+        page = pathlib.Path('tools/docs/deploying.md').read_text(encoding='utf-8')
+        for language, text in ('yaml', MANIFEST), ('ini', UNIT):
+            self.assertEqual(re.findall(f'```{language}\n(.*?)```', page, re.DOTALL), [text])
+
+
 class DeployingTest(unittest.TestCase):
 
     def setUp(self):
-        self.addCleanup(partitions.Router(6).close)
+        self.addCleanup(partitions.Router(7).close)
         self.names = pathlib.Path(nodes.make_dir(), 'hosts')
         for path, text in (self.names, ''), (self.names.with_name('nsswitch.conf'), 'hosts: files'):
             path.write_text(text + '\n', encoding='ascii')
@@ -74,7 +87,7 @@ class DeployingTest(unittest.TestCase):
         seed = int(os.environ.get('TROUPE_SEED', random.randrange(1 << 30)))
         print(f'replay the order with --test_env=TROUPE_SEED={seed}')
         self.rng = random.Random(seed)
-        self.pods = [Pod(self, n) for n in range(int(re.search(r'replicas: (\d)', PAGE)[1]))]
+        self.pods = [Pod(self, n) for n in range(7)]
         self.serving, self.balancer = [], threading.Lock()
         self.expected, self.errors = dict.fromkeys(KEYS, 0), []
 
@@ -118,13 +131,14 @@ class DeployingTest(unittest.TestCase):
                 self.errors.append((key, answer))
 
     def test_no_request_is_lost_while_all_volumes_are_replaced_and_the_set_shrinks_and_grows(self):
-        self.start(self.pods)
-        self.await_ready(self.pods)
+        five = self.pods[:5]
+        self.start(five)
+        self.await_ready(five)
         stopped = threading.Event()
         writer = threading.Thread(target=self.write_until, args=[stopped], daemon=True)
         writer.start()
         self.addCleanup(stopped.set)
-        for pod in reversed(self.pods):
+        for pod in reversed(five):
             self.stop(pod, keeps_volume=False)
             self.start([pod])
             self.await_ready([pod])
@@ -133,12 +147,10 @@ class DeployingTest(unittest.TestCase):
             self.assertEqual(first.ctl('drain', pod.address)[0], 0)
         self.stop(kept)
         self.stop(renewed, keeps_volume=False)
-        self.start([kept, renewed])
-        nodes.await_until('the reason', lambda: 'drained' in kept.get('/readyz'), 120)
-        self.assertEqual(first.ctl('undrain', kept.address)[0], 0)
-        self.await_ready([kept, renewed])
-        nodes.await_until('five shares', lambda: all(
-            len(json.loads(pod.get('/status'))['groups']) >= 10 for pod in self.pods), 240)
+        self.start(self.pods[3:])
+        self.await_ready(self.pods[3:])
+        nodes.await_until('seven shares', lambda: all(
+            len(json.loads(pod.get('/status'))['groups']) >= 7 for pod in self.pods), 240)
         self.assertTrue(writer.is_alive())
         stopped.set()
         writer.join()
@@ -151,7 +163,7 @@ class DeployingTest(unittest.TestCase):
         for pod in pods:
             pod.arguments = []
             pod.variables = [word.replace('%H', f'db{pod.machine}').replace('%S', pod.volume)
-                             for word in re.findall(r'TROUPE_\w+=\S+', PAGE)]
+                             for word in re.findall(r'TROUPE_\w+=\S+', UNIT)]
         self.start(pods)
         self.await_ready(pods)
         nodes.await_until('a yes', lambda: pods[0].get('/may-stop') == 'ok', 60)

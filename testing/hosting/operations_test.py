@@ -154,11 +154,13 @@ class OperationsTest(unittest.TestCase):
 
     def test_a_mistake_in_the_options_is_one_line_and_an_exit(self):
         with socket.create_server(('127.0.0.1', 0)) as taken:
-            for flag, said in ((f'http-address=127.0.0.1:{taken.getsockname()[1]}', 'in use'),
-                               ('skip-entries=7', 'GROUP:INDEX'), ('voter=false', 'not for a')):
+            # The port may be free at the next start.
+            for flag, said, code in (
+                    (f'http-address=127.0.0.1:{taken.getsockname()[1]}', 'in use', 1),
+                    ('skip-entries=7', 'GROUP:INDEX', 2), ('voter=false', 'not for a', 2)):
                 with self.subTest(flag):
                     host = depots.Host(self, 1, nodes.free_ports(3), f'--troupe.{flag}').start()
-                    self.assertEqual(host.end(), 2)
+                    self.assertEqual(host.end(), code)
                     self.assertIn(said, host.log())
 
 

@@ -7,7 +7,6 @@ import http.client
 import itertools
 import os
 import pathlib
-import re
 import shlex
 import signal
 import subprocess
@@ -47,7 +46,7 @@ class Container:
         user = self._spec['securityContext']['runAsUser']
         script += ['for d in null urandom; do touch dev/$d; mount --bind /dev/$d dev/$d; done',
                    'mount -t proc proc proc', f'hostname {self._name}',
-                   f'exec chroot --userspec={user}:{user} . {shlex.join(self._command())}']
+                   f'exec /usr/sbin/chroot --userspec={user}:{user} . {shlex.join(self._command())}']
         with log.open('ab') as output:
             self._parent = subprocess.Popen(
                 ['nsenter', f'--net=/run/netns/{self._network}', 'unshare', '--mount', '--uts',
@@ -81,8 +80,9 @@ class Container:
             variables[each['name']] = (each['value'] if 'value' in each
                                        else fields[each['valueFrom']['fieldRef']['fieldPath']])
         words: list[str] = self._main.get('command', ['/app/accounts']) + self._main.get('args', [])
-        return ['env', '-i', *(f'{name}={value}' for name, value in variables.items()),
-                *(re.sub(r'\$\((\w+)\)', lambda m: variables.get(m[1], m[0]), w) for w in words)]
+        for name, value in variables.items():
+            words = [word.replace(f'$({name})', value) for word in words]
+        return ['env', '-i', *(f'{name}={value}' for name, value in variables.items()), *words]
 
     def _pid(self) -> int | None:
         assert self._parent is not None

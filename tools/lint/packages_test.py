@@ -16,7 +16,7 @@ _MANUAL = {'bin/go', 'bin/h2load', 'bin/java', 'bin/llvm-cov-19', 'bin/llvm-prof
            'bin/clang++-22', 'bin/clang-tidy-22', 'bin/wrk',
            'dist-packages/celery', 'dist-packages/django', 'dist-packages/limits'}
 # These only look like programs of Debian.
-_NO_PACKAGE = {'bin/inf', 'bin/redis-server', 'bin/troupe-node'}
+_NO_PACKAGE = {'bin/accounts', 'bin/inf', 'bin/redis-server', 'bin/troupe-node'}
 _OWN = ('actors', 'proto', 'storage', 'testing', 'tools', 'troupe')
 _RUNNER = re.compile(r'subprocess\.\w+|self\.run_here|_run|_?output')
 

@@ -57,6 +57,8 @@ class json_reader {
  private:
   bool put(const type& t, const json& value) {
     if (out_.size() > max_bytes_from_json) return false;
+    // Go writes an empty list or map as null.
+    if (value.is_null() && t.what == schema::kind::container) return add(size_t{0});
     switch (forms_.of(t)) {
       case json_form::boolean:
         return value.is_boolean() ? add(value.get<bool>()) : fail("expected true or false");
@@ -121,6 +123,7 @@ class json_reader {
   }
 
   bool put_object(const type& t, const json& value) {
+    if (value.is_null() && t.parts.empty()) return true;
     if (!value.is_object()) return fail("expected an object");
     for (const auto& member : value.items()) {
       if (std::ranges::count(t.parts, member.key(), &schema::part::name) != 0) continue;

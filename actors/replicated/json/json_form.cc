@@ -2,6 +2,10 @@
 
 #include <algorithm>
 
+#include <nlohmann/json.hpp>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "actors/replicated/json/json.h"
 #include "actors/replicated/json/protobuf_json.h"
 
@@ -63,6 +67,35 @@ std::string name_of_alternative(const schema::type& variant, size_t index) {
   for (size_t earlier = 0; earlier < index; ++earlier)
     if (without_namespace(variant.parts[earlier].name) == name) name.clear();
   return name.empty() ? std::to_string(index) : name;
+}
+
+std::optional<wide_integer> whole_number(std::string_view decimal, int shift) {
+  constexpr int max_digits = 30;
+  const bool is_negative = decimal.starts_with('-');
+  if (is_negative) decimal.remove_prefix(1);
+  int32_t exponent = 0;
+  const auto e = decimal.find_first_of("eE");
+  if (e != std::string_view::npos &&
+      !absl::SimpleAtoi(std::string(decimal.substr(e + 1)), &exponent))
+    return std::nullopt;
+  std::string digits(decimal.substr(0, e));
+  const auto point = std::min(digits.find_first_of(".,"), digits.size());
+  digits.erase(point, 1);
+  if (digits.empty() || !std::ranges::all_of(digits, absl::ascii_isdigit)) return std::nullopt;
+  digits.erase(digits.find_last_not_of('0') + 1);
+  if (digits.empty()) return 0;
+  const auto zeros = static_cast<int64_t>(point) + exponent + shift - std::ssize(digits);
+  digits.erase(0, digits.find_first_not_of('0'));
+  if (zeros < 0 || std::ssize(digits) + zeros > max_digits) return std::nullopt;
+  wide_integer n = 0;
+  for (const char digit : digits.append(zeros, '0')) n = 10 * n + (digit - '0');
+  return is_negative ? -n : n;
+}
+
+nlohmann::json json_of_whole_number(wide_integer n) {
+  if (n < INT64_MIN || n > UINT64_MAX) return nullptr;
+  if (n < 0) return static_cast<int64_t>(n);
+  return static_cast<uint64_t>(n);
 }
 
 std::string without_namespace(const std::string& name) {

@@ -4,7 +4,10 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include <nlohmann/json_fwd.hpp>
 
 #include "actors/replicated/types/schema.h"
 
@@ -59,5 +62,13 @@ struct integer_range {
   uint64_t max;
   int64_t min;
 };
+
+__extension__ using wide_integer = __int128;
+
+// A decimal number such as "-1.5E3", times 10^`shift`. Nothing if that has a fraction, or more than
+// 30 digits. The decimal point may be a comma.
+std::optional<wide_integer> whole_number(std::string_view decimal, int shift = 0);
+// A null if it needs more than 64 bits.
+nlohmann::json json_of_whole_number(wide_integer n);
 
 }  // namespace troupe::codec

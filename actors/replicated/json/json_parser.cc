@@ -1,9 +1,10 @@
 #include "actors/replicated/json/json_parser.h"
 
+#include <cmath>
 #include <vector>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "actors/replicated/json/json_form.h"
 #include "actors/replicated/types/schema.h"
 
 namespace troupe::codec {
@@ -33,11 +34,9 @@ class json_builder {
 
   // The text decides, since the value is rounded. Its decimal point is that of the locale.
   bool number_float(double value, const std::string& text) {
-    const auto end = text.find_last_not_of('0');
-    int64_t whole = 0;
-    const bool is_whole = end == text.find_first_of(".,") && !text.starts_with("-0") &&
-                          absl::SimpleAtoi(text.substr(0, end), &whole);
-    return is_whole ? add(whole) : add(value);
+    const auto n = value == 0 && std::signbit(value) ? std::nullopt : whole_number(text);
+    auto whole = n ? json_of_whole_number(*n) : json();
+    return whole.is_null() ? add(value) : add(std::move(whole));
   }
 
   bool key(const std::string& name) {

@@ -64,12 +64,37 @@ TEST(json_test, numbers_are_exact) {
 }
 
 TEST(json_test, a_number_that_does_not_fit_is_refused) {
-  for (const auto* text : {"128", "-129", "1.5", "1.0000000000000000001", "1e0", "\"1x\"", "null"})
+  for (const auto* text :
+       {"128", "-129", "1.5", "1.0000000000000000001", "1e-1", "2e2", "\"1x\"", "null"})
     EXPECT_EQ(read_as<int8_t>(text), "expected an integer from -128 to 127") << text;
   for (const auto* text : {"-1", "18446744073709551616"})
     EXPECT_THAT(read_as<uint64_t>(text), StartsWith("expected an integer from 0 ")) << text;
   EXPECT_THAT(read_as<int64_t>("9223372036854775808"), StartsWith("expected"));
   EXPECT_EQ(read_as<float>("1e39"), "it is too large for a float");
+}
+
+TEST(json_test, a_whole_number_may_have_an_exponent_and_is_never_rounded) {
+  for (const auto* text : {"1.0E7", "1e+7", "0.001e10", "100000000e-1"})
+    EXPECT_EQ(read_as<int32_t>(text), encode(10'000'000)) << text;
+  EXPECT_EQ(read_as<int64_t>("9.007199254740993E15"), encode(int64_t{9007199254740993}));
+  EXPECT_EQ(read_as<int64_t>("-9.223372036854775808e18"), encode(INT64_MIN));
+  EXPECT_EQ(read_as<uint64_t>("18446744073709551615.0"), encode(UINT64_MAX));
+  EXPECT_EQ(read_as<int32_t>("-0.5e1"), encode(-5));
+  EXPECT_EQ(read_as<int32_t>("0.0e9"), encode(0));
+  for (const auto* text : {"1.00000000000000000001e7", "1e-400", "1e-99999999999", "1e19", "1e300"})
+    EXPECT_THAT(read_as<int64_t>(text), StartsWith("expected an integer")) << text;
+  EXPECT_EQ(read_as<double>("1e25"), encode(1e25));
+}
+
+TEST(json_test, null_is_an_empty_container_and_no_other_value) {
+  EXPECT_EQ(read_as<basket>(R"({"items":null})"), encode(basket()));
+  EXPECT_EQ(read_as<std::set<int>>("null"), encode(std::set<int>()));
+  EXPECT_EQ((read_as<std::map<int, int>>("null")), encode(std::map<int, int>()));
+  EXPECT_EQ(read_as<std::monostate>("null"), encode(std::monostate()));
+  expect_form(std::optional<std::vector<int>>(), "null");
+  EXPECT_EQ((read_as<std::array<int, 1>>("null")), "expected an array");
+  EXPECT_EQ(read_as<item>("null"), "expected an object");
+  EXPECT_EQ(read_as<item>(R"({"name":null})"), "name: expected a string");
 }
 
 TEST(json_test, each_kind_of_type_has_its_form) {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "actors/replicated/json/json.h"
@@ -43,7 +44,10 @@ class json_reader {
   using json = nlohmann::json;
   using type = schema::type;
 
-  explicit json_reader(const schema& all) : all_(all) {}
+  // An export has whatever counts the program has stored.
+  enum class source : uint8_t { caller, exported };
+
+  json_reader(const schema& all, source from) : all_(all), source_(from) {}
 
   absl::StatusOr<std::string> read(const json& value) && {
     const bool ok = put(all_.root(), value);
@@ -73,7 +77,7 @@ class json_reader {
         return bytes.ok() ? add(*bytes) : fail(bytes.status().message());
       }
       case json_form::time:
-        return put(type_of_part(all_, t, 0), value);
+        return put_time(t, value);
       case json_form::object:
         return put_object(t, value);
       case json_form::tuple:
@@ -111,6 +115,25 @@ class json_reader {
     if (t.size == 64) return add(n);
     const auto narrow = static_cast<float>(n);
     return std::isinf(narrow) == std::isinf(n) ? add(narrow) : fail("it is too large for a float");
+  }
+
+  bool put_time(const type& t, const json& value) {
+    const time_unit unit(all_, t);
+    const auto& count_type = type_of_part(all_, t, 0);
+    const auto* text = value.get_ptr<const std::string*>();
+    if (const auto count = text != nullptr ? unit.count_of(*text) : json(); !count.is_null())
+      return put(count_type, count) || fail("it is beyond the range of the field");
+    const auto* other_form = unit.is_of_date()
+                                 ? "a date such as \"2030-01-31T12:00:00Z\""
+                                 : "a duration such as \"P1DT2H30M\", without months or years";
+    if (!put(count_type, value))
+      return fail(error_, ", in ", unit.name(), "; or the same as ", other_form);
+    double count = value.is_number() ? value.get<double>() : 0;
+    if (source_ == source::exported || (text != nullptr && !absl::SimpleAtod(*text, &count)))
+      return true;
+    const auto likelier = unit.likelier_unit(count);
+    return !likelier || fail("it looks like ", std::string(*likelier), ", but the field counts ",
+                             unit.name(), "; send ", other_form);
   }
 
   bool put_text(const json& value) {
@@ -210,6 +233,7 @@ class json_reader {
   }
 
   const schema& all_;
+  const source source_;
   form_cache forms_{all_};
   std::string out_, path_, error_;
 };
@@ -219,11 +243,11 @@ class json_reader {
 absl::StatusOr<std::string> from_json(const schema& type, std::string_view text) {
   const auto value = parse_json(text);
   TROUPE_TRY(value.status());
-  return from_parsed_json(type, *value);
+  return json_reader(type, json_reader::source::caller).read(*value);
 }
 
 absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value) {
-  return json_reader(type).read(value);
+  return json_reader(type, json_reader::source::exported).read(value);
 }
 
 }  // namespace troupe::codec

@@ -19,7 +19,7 @@ enum class json_form : uint8_t {
   real,
   text,
   protobuf,
-  time,      // its count
+  time,      // its count; a request may have a date or a duration as text
   object,    // a struct whose fields have names
   tuple,     // any other struct
   optional,  // null, or the value
@@ -70,5 +70,25 @@ __extension__ using wide_integer = __int128;
 std::optional<wide_integer> whole_number(std::string_view decimal, int shift = 0);
 // A null if it needs more than 64 bits.
 nlohmann::json json_of_whole_number(wide_integer n);
+
+// What the count of a duration or a time point means. A description names no clock, so every time
+// point counts from 1970.
+class time_unit {
+ public:
+  time_unit(const schema& all, const schema::type& time);
+
+  bool is_of_date() const { return is_of_date_; }
+  // Such as "milliseconds since 1970".
+  std::string name() const;
+  // Of a date in RFC 3339 or a duration in ISO 8601. A null if the text is neither, or has no
+  // count.
+  nlohmann::json count_of(const std::string& text) const;
+  // The unit in which `count` is a date of this century, if it is far from one in this unit.
+  std::optional<std::string_view> likelier_unit(double count) const;
+
+ private:
+  bool is_of_date_, is_real_;
+  int64_t numerator_ = 1, denominator_ = 1;  // of a second
+};
 
 }  // namespace troupe::codec

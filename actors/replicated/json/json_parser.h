@@ -16,10 +16,10 @@ struct json_limits {
   size_t depth = 64, values = 50'000;
 };
 
-// A number such as 5.0 becomes an integer.
+// A number such as 5.0 or 1.0E7 becomes an integer.
 absl::StatusOr<nlohmann::json> parse_json(std::string_view text, json_limits limits = {});
 
-// As from_json.
+// As from_json, for what was exported: a time point may have any count.
 absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value);
 
 }  // namespace troupe::codec

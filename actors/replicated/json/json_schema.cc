@@ -56,7 +56,7 @@ class json_describer {
       case json_form::protobuf:
         return add_protobuf_schema(*find_protobuf(t.detail), into_);
       case json_form::time:
-        return with(part(t, 0), {{"description", t.detail}});
+        return of_time(t);
       case json_form::object:
         return of_object(t);
       case json_form::tuple:
@@ -89,6 +89,14 @@ class json_describer {
     if (t.size < 64 || !range.is_signed) made["minimum"] = range.min;
     if (t.size < 64) made["maximum"] = range.max;
     return made;
+  }
+
+  json of_time(const type& t) {
+    const time_unit unit(all_, t);
+    auto count = with(part(t, 0), {{"description", "in " + unit.name()}});
+    if (role_ == role::result) return count;
+    const json text{{"type", "string"}, {"format", unit.is_of_date() ? "date-time" : "duration"}};
+    return {{"anyOf", json::array({text, std::move(count)})}};
   }
 
   json of_object(const type& t) {

@@ -1,5 +1,6 @@
 #include "actors/replicated/json/json.h"
 
+#include <chrono>
 #include <limits>
 #include <map>
 #include <set>
@@ -8,6 +9,7 @@
 #include <google/protobuf/type.pb.h>
 #include <gtest/gtest.h>
 
+#include "actors/replicated/json/json_parser.h"
 #include "actors/replicated/types/describe.h"
 
 namespace troupe::codec {
@@ -107,6 +109,53 @@ TEST(json_test, each_kind_of_type_has_its_form) {
               R"([{"0":1},{"colour":"red"}])");
   expect_form(std::make_optional(std::optional<int>()), R"({"1":null})");
   expect_form(std::monostate(), "{}");
+}
+
+using std::chrono::milliseconds;
+using std::chrono::nanoseconds;
+using std::chrono::seconds;
+using std::chrono::sys_days;
+using std::chrono::sys_seconds;
+using std::chrono::sys_time;
+
+TEST(json_test, a_time_point_may_be_a_date_of_rfc_3339) {
+  for (const auto* text : {R"("2030-01-01T00:00:00.250Z")", R"("2030-01-01t01:30:00.25+01:30")"}) {
+    EXPECT_EQ(read_as<sys_time<nanoseconds>>(text), encode(int64_t{1893456000'250'000'000}));
+    EXPECT_EQ(read_as<sys_seconds>(text), encode(int64_t{1893456000}));
+    EXPECT_EQ(read_as<sys_days>(text), encode(int64_t{21915}));
+    EXPECT_EQ(read_as<sys_time<std::chrono::duration<double>>>(text), encode(1893456000.25));
+  }
+  EXPECT_EQ(read_as<sys_time<milliseconds>>(R"("1969-12-31T23:59:59.9995Z")"), encode(int64_t{-1}));
+  for (const auto* text : {R"("2030-01-01T00:00:00")", R"("2030-02-30T00:00:00Z")",
+                           R"("infinite-future")", R"("PT0S")", R"("2030-01-01T00:00:00+01:00")"})
+    EXPECT_THAT(read_as<sys_days>(text), HasSubstr("a date such as")) << text;
+  EXPECT_EQ(read_as<sys_time<nanoseconds>>(R"("0001-01-01T00:00:00Z")"),
+            "it is beyond the range of the field");
+}
+
+TEST(json_test, a_duration_may_be_one_of_iso_8601_and_is_never_rounded) {
+  for (const auto& [text, count] : std::map<std::string, int64_t>{{"P1W1DT1H1M1.5S", 694'861'500},
+                                                                  {"P0Y0M0DT0,5H", 1'800'000},
+                                                                  {"-PT1M", -60'000},
+                                                                  {"PT-1M-0.5S", -60'500},
+                                                                  {"250", 250}})
+    EXPECT_EQ(read_as<milliseconds>(json_of_text(text)), encode(count)) << text;
+  for (const auto* text : {"P", "PT", "P1DT", "P1M", "P1Y", "PT1S1M", "PTS", "PT1", "PT0.5S", "1s",
+                           "PT1.2.3S", "P999999999999999999999W"})
+    EXPECT_THAT(read_as<seconds>(json_of_text(text)), HasSubstr("a duration such as")) << text;
+}
+
+TEST(json_test, a_timestamp_in_another_unit_is_refused_but_not_in_an_export) {
+  for (const auto* text : {"1893456000000", "1.893456E12", R"("1893456000000")"}) {
+    EXPECT_THAT(read_as<sys_time<nanoseconds>>(text), StartsWith("it looks like milliseconds"));
+    EXPECT_THAT(read_as<sys_seconds>(text), StartsWith("it looks like milliseconds"));
+    EXPECT_EQ(read_as<nanoseconds>(text), encode(int64_t{1893456000000}));
+    EXPECT_EQ(text_or_error(from_parsed_json(type_of<sys_seconds>(), parse_json(text).value())),
+              encode(int64_t{1893456000000}));
+  }
+  EXPECT_THAT(read_as<sys_time<milliseconds>>("1893456000"), StartsWith("it looks like seconds"));
+  for (const auto count : {int64_t{0}, int64_t{5000}, int64_t{1893456000000}, INT64_MIN, INT64_MAX})
+    expect_form(sys_time<milliseconds>(milliseconds(count)), std::to_string(count));
 }
 
 TEST(json_test, bytes_that_are_no_text_stay_exact) {

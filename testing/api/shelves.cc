@@ -1,8 +1,10 @@
 // A struct with public messages. The variable AS makes it an "actor", "groups", "entities", or
 // "more_shards" of entities.
+#include <array>
 #include <cstdlib>
 #include <iostream>
 #include <map>
+#include <set>
 
 #include "actors/entities.h"
 
@@ -30,6 +32,38 @@ auto inspect(auto& f, parcel& m) {
   return TROUPE_FIELDS(f, m.in, m.counts, m.weight, m.label, m.cooling, m.inner);
 }
 
+enum class speed : uint8_t { slow = 1, express = 100 };
+auto inspect(auto& f, speed& s) requires caf_1_inspector<decltype(f)> {
+  return troupe::fields(f, reinterpret_cast<uint8_t&>(s));
+}
+
+struct part {
+  std::string name;
+  std::vector<part> parts;
+};
+auto inspect(auto& f, part& p) { return TROUPE_FIELDS(f, p.name, p.parts); }
+
+// It has each form of JSON, and the operationId that the GET of `look` would have.
+struct look_get {
+  bool flag = false;
+  int8_t small = 0;
+  std::optional<uint64_t> large;
+  double real = 0;
+  std::string text;
+  std::optional<speed> pace;
+  std::chrono::system_clock::time_point at;
+  std::optional<std::chrono::milliseconds> wait;
+  std::vector<std::string> words;
+  std::set<int16_t> numbers;
+  std::array<bool, 2> both{};
+  std::map<std::string, std::optional<part>> parts;
+  std::variant<int32_t, part, unit> choice;
+};
+auto inspect(auto& f, look_get& m) {
+  return TROUPE_FIELDS(f, m.flag, m.small, m.large, m.real, m.text, m.pace, m.at, m.wait, m.words,
+                       m.numbers, m.both, m.parts, m.choice);
+}
+
 struct put {
   int32_t count = 1;
 };
@@ -48,8 +82,8 @@ struct restock {
 
 struct shelf {
   static constexpr size_t shard_count = 2;
-  using messages = troupe::types<put, look, parcel, tag, restock, clear>;
-  using public_messages = troupe::types<put, look, parcel, tag, restock>;
+  using messages = troupe::types<put, look, parcel, tag, restock, clear, look_get>;
+  using public_messages = troupe::types<put, look, parcel, tag, restock, look_get>;
   int64_t count = 0;
 
   caf::expected<int64_t> on(const put& m) {
@@ -59,6 +93,7 @@ struct shelf {
   }
   int64_t on(const look& /*m*/) const { return count; }
   static parcel on(const parcel& m) { return m; }
+  look_get on(const look_get& m) const { return m; }  // NOLINT: only a const handler is a read
   void on(const tag& m) { count += std::ssize(m.marks); }
   void on(const restock& /*m*/) { count = 100; }
   void on(const clear& /*m*/) { count = 0; }
@@ -80,7 +115,7 @@ struct vault {
 }  // namespace store
 
 TROUPE_MESSAGE_TYPES(200, store::put, store::look, store::parcel, store::tag, store::restock,
-                     store::clear);
+                     store::clear, store::look_get);
 
 void caf_main(caf::actor_system& system, const troupe::host_config& config) {
   using namespace troupe;

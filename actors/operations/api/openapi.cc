@@ -1,5 +1,7 @@
 #include "actors/operations/api/openapi.h"
 
+#include <set>
+
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/ascii.h"
@@ -11,10 +13,12 @@ namespace {
 
 using nlohmann::json;
 
+// The server's URL is relative to the document, so it holds behind a proxy that adds a prefix.
 constexpr char empty_document[] = R"({
   "openapi": "3.0.3",
   "info": {"title": "Troupe", "version": "1"},
-  "servers": [{"url": "/"}],
+  "servers": [{"url": "."}],
+  "security": [],
   "components": {"schemas": {"failure": {
     "type": "object",
     "required": ["error", "may_have_taken_effect"],
@@ -37,8 +41,33 @@ json body_with(const std::string& schema, const char* description) {
   return body;
 }
 
-json describe_operation(const api_operation& o) {
-  json made{{"operationId", absl::StrReplaceAll(o.schema_name(), {{".", "_"}})},
+// TYPE_MESSAGE, with a number if it is taken: order/item_count and order_item/count would share
+// one.
+class operation_ids {
+ public:
+  explicit operation_ids(std::span<const api_operation> operations) {
+    for (const auto& o : operations) unused_.insert(plain_id(o));
+    taken_ = unused_;
+  }
+
+  std::string make(const api_operation& o) {
+    const auto wanted = plain_id(o);
+    if (unused_.erase(wanted) != 0) return wanted;
+    auto id = wanted;
+    for (int n = 2; !taken_.insert(id).second; ++n) id = absl::StrCat(wanted, "_", n);
+    return id;
+  }
+
+ private:
+  static std::string plain_id(const api_operation& o) {
+    return absl::StrReplaceAll(o.schema_name(), {{".", "_"}});
+  }
+
+  std::set<std::string> unused_, taken_;  // each plain id is kept for the first that has it
+};
+
+json describe_operation(const api_operation& o, const std::string& id) {
+  json made{{"operationId", id},
             {"tags", json::array({o.type})},
             {"summary", o.is_read ? "Reads" : "Writes"},
             {"requestBody", body_with(o.schema_name(), "The message")}};
@@ -61,11 +90,14 @@ json describe_operation(const api_operation& o) {
 
 std::string openapi_document(std::span<const api_operation> operations, bool needs_token) {
   auto made = json::parse(empty_document);
+  operation_ids ids(operations);
   for (const auto& o : operations) {
     const auto key = o.key_name.empty() ? "" : "/{" + o.key_name + "}";
     made["paths"][path_segment(o.type) + key + path_segment(o.message)]["post"] =
-        describe_operation(o);
+        describe_operation(o, ids.make(o));
     made["components"]["schemas"].update(json::parse(o.schemas));
+    if (auto& message = made["components"]["schemas"][o.schema_name()]; !message.contains("$ref"))
+      message["title"] = o.message;
   }
   if (needs_token) {
     made["components"]["securitySchemes"]["token"] = {{"type", "http"}, {"scheme", "bearer"}};

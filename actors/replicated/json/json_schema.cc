@@ -62,10 +62,7 @@ class json_describer {
       case json_form::tuple:
         return of_tuple(t);
       case json_form::optional:
-        // An enum that allows null must list it, so it cannot be a reference.
-        return or_null(type_of_part(all_, t, 1).names.empty()
-                           ? part(t, 1)
-                           : of_integer(type_of_part(all_, t, 1)));
+        return or_null(part(t, 1));
       case json_form::variant:
         return of_variant(t);
       case json_form::map:
@@ -81,14 +78,16 @@ class json_describer {
 
   // The bounds of 64 bits are left out, since many tools read them as doubles.
   static json of_integer(const type& t) {
-    json made{{"type", t.names.empty() ? "integer" : "string"}};
-    for (const auto& [number, name] : t.names) made["enum"].push_back(name);
-    if (!t.names.empty()) return made;
+    json made{{"type", "integer"}};
     const integer_range range(t);
     made["format"] = range.max <= INT32_MAX ? "int32" : range.max <= INT64_MAX ? "int64" : "uint64";
     if (t.size < 64 || !range.is_signed) made["minimum"] = range.min;
     if (t.size < 64) made["maximum"] = range.max;
-    return made;
+    if (t.names.empty()) return made;
+    // An enum may have values whose names are unknown.
+    json named{{"type", "string"}};
+    for (const auto& [number, name] : t.names) named["enum"].push_back(name);
+    return {{"anyOf", json::array({std::move(named), std::move(made)})}};
   }
 
   json of_time(const type& t) {
@@ -129,15 +128,20 @@ class json_describer {
 
   json of_variant(const type& t) {
     json made{{"type", "object"}, {"minProperties", 1}, {"maxProperties", 1}};
-    for (size_t i = 0; i < t.parts.size(); ++i)
-      made["properties"][name_of_alternative(t, i)] = part(t, i);
+    if (role_ == role::message) made["additionalProperties"] = false;
+    for (size_t i = 0; i < t.parts.size(); ++i) {
+      auto& one = made["properties"][name_of_alternative(t, i)] = part(t, i);
+      if (!t.parts[i].name.empty() && !one.contains("$ref"))
+        one["title"] = without_namespace(t.parts[i].name);
+    }
     return made;
   }
 
+  // OpenAPI 3.0 has no type for null, and `nullable` counts only beside a `type`.
   static json or_null(json of) {
-    if (of.contains("enum")) of["enum"].push_back(nullptr);
-    if (of.contains("$ref")) of = {{"allOf", json::array({of})}};
-    return with(std::move(of), {{"nullable", true}});
+    if (of.contains("type")) return with(std::move(of), {{"nullable", true}});
+    const json only_null{{"type", "object"}, {"nullable", true}, {"enum", json::array({nullptr})}};
+    return {{"anyOf", json::array({std::move(of), only_null})}};
   }
 
   static json with(json of, const json& more) {

@@ -1,12 +1,14 @@
 """Who may use the API port, and what it does with HTTP as clients send it."""
 
 import contextlib
+import email.utils
 import http.client
 import pathlib
 import re
 import socket
 import ssl
 import subprocess
+import time
 import unittest
 
 from testing.api import hosts
@@ -76,6 +78,39 @@ class PortTest(unittest.TestCase):
                                                            context=context)
         host.start().await_api(Authorization='Bearer ' + FIRST)
         return host, tokens
+
+    def test_requests_that_arrive_with_the_close_notify_are_answered(self):
+        host, tokens = self.start_with_tls('actor')
+        context = ssl.create_default_context(cafile=tokens.with_name('authority.crt'))
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        received, unsent = ssl.MemoryBIO(), ssl.MemoryBIO()
+        session = context.wrap_bio(received, unsent, server_hostname='127.0.0.1')
+        connection = self.send(host, b'')
+        while not session.version():
+            try:
+                session.do_handshake()
+            except ssl.SSLWantReadError:
+                connection.sendall(unsent.read())
+                received.write(connection.recv(65536))
+        session.write((PUT + f'Authorization: Bearer {FIRST}\r\n\r\n'.encode()) * 2)
+        self.assertRaises(ssl.SSLWantReadError, session.unwrap)
+        connection.sendall(unsent.read())
+        with connection.makefile('rb') as stream:
+            received.write(stream.read())
+        answers = b''
+        with contextlib.suppress(ssl.SSLZeroReturnError):
+            while more := session.read():
+                answers += more
+        self.assertEqual(answers.count(b'HTTP/1.1 200'), 2)
+
+    def test_a_response_has_the_date(self):
+        host, = hosts.start(self, 'actor', 1)
+        with contextlib.closing(host.connect()) as connection:
+            before = int(time.time()) - 1
+            connection.request('POST', '/none')
+            date = connection.getresponse().getheader('Date')
+        self.assertIn(date, [email.utils.formatdate(second, usegmt=True)
+                             for second in range(before, int(time.time()) + 1)])
 
     def test_tokens_change_while_it_serves_over_tls(self):
         host, tokens = self.start_with_tls('actor')

@@ -3,13 +3,35 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <ctime>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/time/civil_time.h"
 
 namespace troupe::http {
+namespace {
+
+// Not by strftime, whose names follow the program's locale.
+const std::string& current_http_date() {
+  static constexpr std::array days{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"};
+  static constexpr std::array months{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
+                                     "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+  thread_local std::string text;
+  thread_local std::time_t made_at = -1;
+  const auto now = std::time(nullptr);
+  if (std::exchange(made_at, now) == now) return text;
+  const auto t = absl::CivilSecond(1970) + now;
+  text = absl::StrFormat("%s, %02d %s %d %02d:%02d:%02d GMT",
+                         days.at(static_cast<size_t>(absl::GetWeekday(t))), t.day(),
+                         months.at(t.month() - 1), t.year(), t.hour(), t.minute(), t.second());
+  return text;
+}
+
+}  // namespace
 
 void reply_inbox::set_loop(asio::io_context* loop) {
   const std::lock_guard lock(mutex_);
@@ -113,6 +135,7 @@ void connection::close_with(int status, const std::string& why) {
 // -- the request ----------------------------------------------------------------------------------
 
 void connection::read() {
+  if (!held_back_.empty()) return on_read(std::exchange(held_back_, {}));
   socket_.async_read_some(asio::buffer(piece_),
                           [this, self = shared_from_this()](const error_code& error, size_t size) {
                             if (error || phase_ == phase::closed) return close();
@@ -122,6 +145,12 @@ void connection::read() {
 
 void connection::on_read(std::string_view bytes) {
   if (phase_ == phase::closing) return read();
+  // A session that has the client's close_notify sends no more. Nothing follows that alert, so
+  // without the last byte it stays incomplete until the requests before it are answered.
+  if (tls_ && bytes.size() > 1) {
+    held_back_ = bytes.substr(bytes.size() - 1);
+    bytes.remove_suffix(1);
+  }
   if (!tls_) {
     input_.insert(input_.end(), bytes.begin(), bytes.end());
   } else if (!tls_->receive(bytes, input_, output_).ok()) {
@@ -225,7 +254,7 @@ void connection::add_response(const reply& r) {
       "HTTP/1.1 ", status, " ", std::string(beast::obsolete_reason(beast::int_to_status(status))),
       "\r\nCache-Control: no-store\r\nConnection: ", stays_open_ ? "keep-alive" : "close",
       "\r\nContent-Length: ", body.size(), "\r\nContent-Security-Policy: ", policy,
-      "\r\nContent-Type: ", type,
+      "\r\nContent-Type: ", type, "\r\nDate: ", current_http_date(),
       "\r\nCross-Origin-Resource-Policy: same-origin\r\nX-Content-Type-Options: nosniff\r\n",
       r.headers, "\r\n", std::exchange(wants_only_head_, false) ? absl::string_view() : body));
   if (tls_ && !stays_open_) tls_->close(output_);

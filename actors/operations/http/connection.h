@@ -97,6 +97,7 @@ class connection : public std::enable_shared_from_this<connection> {
   std::list<connection*>::iterator place_;
 
   std::array<char, 8192> piece_{};
+  std::string_view held_back_;        // the end of `piece_`, which `tls_` has not had yet
   std::vector<char> input_, output_;  // decrypted and not parsed; encrypted and not sent
   size_t counted_bytes_ = 0;
 

@@ -82,6 +82,25 @@ class MessagesTest(unittest.TestCase):
             self.assertEqual(host.call('/shelf/ann/put', Idempotency_Key=key)[0], 400, key)
         self.assertEqual(host.call('/shelf/ann/look'), (200, 6))
 
+    def test_a_read_is_also_a_get_with_its_fields_in_the_query(self):
+        host, = hosts.start(self, 'entities', 1)
+        host.call('/shelf/ann/put')
+        self.assertEqual(host.call('/shelf/ann/look', method='GET'), (200, 1))
+        path = '/shelf/ann/look_get?'
+        _, got = host.call(path + 'text=5+%2B%FF&&small=1.0E1&words=null&words&pace=slow&wait=PT1S',
+                           method='GET')
+        self.assertEqual([got[name] for name in ('text', 'small', 'words', 'pace', 'wait')],
+                         [{'base64': 'NSAr/w=='}, 10, ['null', ''], 'slow', 1000])
+        for query, words in (('small=1&small=2', 'small: it is there twice'), ('text=%', '%25'),
+                             ('smal=1', 'smal: there is no such field'), ('flag=', 'true or false'),
+                             ('parts={', 'parts: no valid JSON'), ('%FF=%FF', 'no such field'),
+                             ('at=1893456000000', 'at: it looks like milliseconds')):
+            status, body = host.call(path + query, method='GET')
+            self.assertEqual(status, 400, query)
+            self.assertIn(words, body['error'])
+        self.assertEqual(host.call(path, {'small': 1}, 'GET')[0], 400)
+        self.assertEqual(host.call(path, method='PUT')[0], 405)
+
     def test_a_key_gives_the_first_answer_at_any_host_and_after_a_restart_of_all(self):
         for kind, path in (('actor', '/shelf'), ('entities', '/shelf/ann')):
             cluster = hosts.start(self, kind, 2)

@@ -60,6 +60,11 @@ class PortTest(unittest.TestCase):
                                 ({'Sec-Fetch-Site': 'same-site'}, 403),
                                 ({'Host': 'site.example'}, 421)):
             self.assertEqual(host.call('/shelf/put', **headers)[0], status, headers)
+            self.assertEqual(host.call('/shelf/look', method='GET', **headers)[0], status, headers)
+        browser = {'User-Agent': 'Mozilla/5.0', 'Accept-Language': 'en'}
+        for headers, status in ((browser, 403), ({**browser, 'Sec-Fetch-Site': 'none'}, 200),
+                                ({'User-Agent': 'Mozilla/5.0 PowerShell/7'}, 200)):
+            self.assertEqual(host.call('/shelf/look', method='GET', **headers)[0], status, headers)
         self.assertEqual(host.call('/shelf/put', method='GET')[0], 405)
         self.assertEqual(host.call('/shelf/look', Host='localhost:1'), (200, 0))
 

@@ -4,6 +4,8 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "actors/operations/http/listener.h"
 
@@ -15,7 +17,8 @@ inline constexpr size_t max_idempotency_key_bytes = 255;
 struct api_request {
   std::string key;
   std::string_view body;
-  std::string idempotency_key;  // empty: none
+  std::string idempotency_key;                             // empty: none
+  std::vector<std::pair<std::string, std::string>> query;  // decoded; only without a body
 };
 
 struct api_operation {
@@ -26,7 +29,8 @@ struct api_operation {
   // Its path is /TYPE/KEY/MESSAGE, or /TYPE/MESSAGE if `key_name` is empty.
   std::string type, key_name, message;
   bool is_read = false;
-  std::string schemas = "{}";  // JSON, for the components of OpenAPI
+  std::string schemas = "{}";         // JSON, for the components of OpenAPI
+  std::string query_parameters = {};  // JSON, for a GET in OpenAPI; empty: it describes none
   // Returns the function that sends the request, or null if it has responded already. Both run in
   // the port's thread, and must not block.
   std::function<std::function<void()>(const api_request& request, http::responder respond)> call;

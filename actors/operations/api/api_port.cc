@@ -8,6 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "actors/member.h"
 #include "actors/network/certificate_watcher.h"
@@ -71,6 +72,32 @@ std::optional<std::string> idempotency_key_in(const http::request& r) {
   if (key.empty() || key.size() > max_idempotency_key_bytes || absl::StrContains(key, ','))
     return std::nullopt;
   return key;
+}
+
+// As a form encodes them, with '+' for a space. Nothing if a '%' lacks its two digits.
+std::optional<decltype(api_request::query)> fields_in_query(const std::string& query) {
+  decltype(api_request::query) fields;
+  for (const auto field : absl::StrSplit(query, '&', absl::SkipEmpty())) {
+    const auto text = absl::StrReplaceAll(field, {{"+", " "}});
+    const auto end = std::min(text.find('='), text.size());
+    auto name = http::percent_decoded(text.substr(0, end));
+    auto value = http::percent_decoded(text.substr(std::min(end + 1, text.size())));
+    if (!name || !value) return std::nullopt;
+    fields.emplace_back(*std::move(name), *std::move(value));
+  }
+  return fields;
+}
+
+bool is_get_or_head(const http::request& r) { return r.method == "GET" || r.method == "HEAD"; }
+
+// A browser sends a page's POST with its Origin, but not the GET of a link or an image. It sends
+// Sec-Fetch-Site only to names that it knows as loopback, so a GET without that header is judged by
+// what no page can take out of it. PowerShell calls itself Mozilla too, but names no language.
+bool may_be_of_web_page(const http::request& r) {
+  if (r.headers.contains("origin")) return true;
+  if (const auto site = r.header("sec-fetch-site"); !site.empty()) return site != "none";
+  return is_get_or_head(r) && r.path != document_path &&
+         r.header("user-agent").starts_with("Mozilla/") && r.headers.contains("accept-language");
 }
 
 http::reply with_header(http::reply made, const char* line) {
@@ -184,21 +211,19 @@ std::optional<http::reply> api_port::check(const http::request& head) {
   if (auto refused = check_caller(head)) return refused;
   if (!serves_) return api_error(503, "the service is starting");
   if (head.path == document_path) {
-    if (head.method == "GET" || head.method == "HEAD") return std::nullopt;
+    if (is_get_or_head(head)) return std::nullopt;
     return with_header(api_error(405, "use GET"), "Allow: GET, HEAD");
   }
-  if (head.method != "POST")
-    return with_header(api_error(405, "send a message with POST; /openapi.json lists them"),
-                       "Allow: POST");
   // Ignoring any of these would do something else than the caller has asked for.
-  if (!head.query.empty()) return api_error(400, "the fields belong in the body, not after a '?'");
+  if (head.method == "POST" && !head.query.empty())
+    return api_error(400, "the fields belong in the body, not after a '?'");
   if (const auto coding = head.header("content-encoding");
       !coding.empty() && !absl::EqualsIgnoreCase(coding, "identity"))
     return api_error(415, "the body must have no Content-Encoding");
   return std::nullopt;
 }
 
-// Any page may have a browser send a POST to loopback, but only with its Origin, and with no token.
+// Any page may have a browser send a request to loopback, but with no token.
 std::optional<http::reply> api_port::check_caller(const http::request& head) const {
   if (tokens_) {
     if (tokens_->accepts(head.header("authorization"))) return std::nullopt;
@@ -208,8 +233,7 @@ std::optional<http::reply> api_port::check_caller(const http::request& head) con
   }
   if (http::may_be_of_web_site(head.host) && !absl::EqualsIgnoreCase(head.host, own_name_))
     return api_error(421, "without api-token-file, use an IP address or `localhost`");
-  if (const auto site = head.header("sec-fetch-site");
-      head.headers.contains("origin") || (!site.empty() && site != "none"))
+  if (may_be_of_web_page(head))
     return api_error(403, "without api-token-file, no web page may use this port");
   return std::nullopt;
 }
@@ -237,13 +261,22 @@ void api_port::route(const http::request& r, http::responder respond) {
     return respond(api_error(
         404, absl::StrCat("the path is /", o.type, has_key ? "/{" + o.key_name + "}/" : "/",
                           o.message, has_key ? ", with %2F for a '/' in the " + o.key_name : "")));
+  if (r.method != "POST" && !(o.is_read && is_get_or_head(r)))
+    return respond(o.is_read
+                       ? with_header(api_error(405, "use GET or POST"), "Allow: GET, HEAD, POST")
+                       : with_header(api_error(405, "send a write with POST"), "Allow: POST"));
+  if (is_get_or_head(r) && !r.body.empty())
+    return respond(api_error(400, "the fields of a GET belong after a '?', not in a body"));
+  auto query = fields_in_query(r.query);
+  if (!query) return respond(api_error(400, "a '%' in the query is written as %25"));
   auto idempotency_key = idempotency_key_in(r);
   if (!idempotency_key)
     return respond(
         api_error(400, absl::StrCat("send one Idempotency-Key of 1 to ", max_idempotency_key_bytes,
                                     " bytes, without a comma")));
   auto send =
-      o.call({has_key ? parts[2] : "", r.body, *std::move(idempotency_key)}, std::move(respond));
+      o.call({has_key ? parts[2] : "", r.body, *std::move(idempotency_key), *std::move(query)},
+             std::move(respond));
   if (send) unsent_.push_back(std::move(send));
 }
 

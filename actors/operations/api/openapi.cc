@@ -50,9 +50,9 @@ class operation_ids {
     taken_ = unused_;
   }
 
-  std::string make(const api_operation& o) {
-    const auto wanted = plain_id(o);
-    if (unused_.erase(wanted) != 0) return wanted;
+  std::string make(const api_operation& o, const std::string& suffix = "") {
+    const auto wanted = plain_id(o) + suffix;
+    if (suffix.empty() && unused_.erase(wanted) != 0) return wanted;
     auto id = wanted;
     for (int n = 2; !taken_.insert(id).second; ++n) id = absl::StrCat(wanted, "_", n);
     return id;
@@ -86,6 +86,14 @@ json describe_operation(const api_operation& o, const std::string& id) {
   return made;
 }
 
+json describe_get(const api_operation& o, const std::string& id) {
+  auto made = describe_operation(o, id);
+  made.erase("requestBody");
+  for (auto& field : json::parse(o.query_parameters))
+    made["parameters"].push_back(std::move(field));
+  return made;
+}
+
 }  // namespace
 
 std::string openapi_document(std::span<const api_operation> operations, bool needs_token) {
@@ -93,8 +101,9 @@ std::string openapi_document(std::span<const api_operation> operations, bool nee
   operation_ids ids(operations);
   for (const auto& o : operations) {
     const auto key = o.key_name.empty() ? "" : "/{" + o.key_name + "}";
-    made["paths"][path_segment(o.type) + key + path_segment(o.message)]["post"] =
-        describe_operation(o, ids.make(o));
+    auto& path = made["paths"][path_segment(o.type) + key + path_segment(o.message)];
+    path["post"] = describe_operation(o, ids.make(o));
+    if (!o.query_parameters.empty()) path["get"] = describe_get(o, ids.make(o, "_get"));
     made["components"]["schemas"].update(json::parse(o.schemas));
     if (auto& message = made["components"]["schemas"][o.schema_name()]; !message.contains("$ref"))
       message["title"] = o.message;

@@ -47,12 +47,14 @@ api_operation json_message::describe(const std::string& type, std::string key_na
   api_operation o{codec::without_namespace(type), std::move(key_name),
                   codec::without_namespace(which_.name), is_read_};
   o.schemas = codec::json_schemas(message_, o.schema_name(), result_, o.result_schema_name());
+  if (is_read_) o.query_parameters = codec::query_parameters(message_, o.schema_name());
   return o;
 }
 
 absl::StatusOr<std::string> json_message::entry_for(std::string_view prefix,
-                                                    std::string_view body) const {
-  TROUPE_TRY_LET(const auto value, codec::from_json(message_, body.empty() ? "{}" : body));
+                                                    const api_request& request) const {
+  TROUPE_TRY_LET(const auto value, request.body.empty() ? codec::from_query(message_, request.query)
+                                                        : codec::from_json(message_, request.body));
   std::string entry;
   begin_entry(which_.id, which_.since, entry);
   const auto head_size = entry.size();

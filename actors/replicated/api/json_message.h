@@ -17,7 +17,7 @@ class json_message {
   // Without its `call`.
   api_operation describe(const std::string& type, std::string key_name) const;
   // `prefix` has the fields before the message in the wrapper of a shard.
-  absl::StatusOr<std::string> entry_for(std::string_view prefix, std::string_view body) const;
+  absl::StatusOr<std::string> entry_for(std::string_view prefix, const api_request& request) const;
   http::reply reply_for(raft_errc code, const std::string& result) const;
 
  private:

@@ -22,7 +22,7 @@ std::function<void()> call_with_json(const std::shared_ptr<const json_message>& 
                                      const std::shared_ptr<const api_routing>& routing,
                                      const api_request& request, http::responder respond) {
   const auto target = routing->find(request.key);
-  auto entry = target.ok() ? message->entry_for(target->prefix, request.body) : target.status();
+  auto entry = target.ok() ? message->entry_for(target->prefix, request) : target.status();
   if (!entry.ok()) {
     respond(refusal_of_request(entry.status()));
     return nullptr;

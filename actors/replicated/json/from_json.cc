@@ -238,7 +238,52 @@ class json_reader {
   std::string out_, path_, error_;
 };
 
+// A query has no quotes, so the type decides whether "5" is a text.
+nlohmann::json scalar_in_query(const schema& all, const schema::type& t, const std::string& text) {
+  const auto form = form_of(all, t);
+  if (form == json_form::optional) return scalar_in_query(all, type_of_part(all, t, 1), text);
+  if (form == json_form::text) return text;
+  auto value = parse_json(text).value_or(nullptr);
+  if (form == json_form::boolean || value.is_number()) return value;
+  return text;
+}
+
+absl::Status add_from_query(const schema& all, const std::string& name, const std::string& text,
+                            nlohmann::json& object) {
+  const auto wrong = [&](absl::string_view why) {
+    return absl::InvalidArgumentError(absl::StrCat(printable_name(name), ": ", why));
+  };
+  const bool is_new = !object.contains(name);
+  auto& value = object[name];
+  const auto field = std::ranges::find(all.root().parts, name, &schema::part::name);
+  if (field == all.root().parts.end()) return absl::OkStatus();  // json_reader refuses it
+  const auto& t = all.types[field->type];
+  const auto form = query_form_of(all, t);
+  if (form == query_form::repeated) {
+    value.push_back(scalar_in_query(all, type_of_part(all, t, 0), text));
+  } else if (!is_new) {
+    return wrong("it is there twice");
+  } else if (form == query_form::plain) {
+    value = scalar_in_query(all, t, text);
+  } else {
+    auto parsed = parse_json(text);
+    if (!parsed.ok()) return wrong(parsed.status().message());
+    value = *std::move(parsed);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
+
+absl::StatusOr<std::string> from_query(
+    const schema& type, const std::vector<std::pair<std::string, std::string>>& fields) {
+  const auto form = form_of(type, type.root());
+  if (form != json_form::object && !fields.empty())
+    return absl::InvalidArgumentError("this message has no form for a query; send it with POST");
+  auto value = form == json_form::tuple ? nlohmann::json::array() : nlohmann::json::object();
+  for (const auto& [name, text] : fields) TROUPE_TRY(add_from_query(type, name, text, value));
+  return json_reader(type, json_reader::source::caller).read(value);
+}
 
 absl::StatusOr<std::string> from_json(const schema& type, std::string_view text) {
   const auto value = parse_json(text);

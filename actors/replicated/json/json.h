@@ -3,6 +3,8 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "actors/replicated/types/schema.h"
@@ -13,6 +15,10 @@ namespace troupe::codec {
 // is kResourceExhausted for a value beyond 4 MiB.
 absl::StatusOr<std::string> from_json(const schema& type, std::string_view text);
 
+// The same from the names and values in the query of a URL, which are decoded already.
+absl::StatusOr<std::string> from_query(
+    const schema& type, const std::vector<std::pair<std::string, std::string>>& fields);
+
 // As for decode_stored, the bytes may lack the last fields.
 absl::StatusOr<std::string> to_json(const schema& type, std::string_view bytes);
 std::string json_of_text(const std::string& bytes);
@@ -21,6 +27,10 @@ std::string json_of_text(const std::string& bytes);
 // names, and those that they refer to under longer ones.
 std::string json_schemas(const schema& message, const std::string& message_name,
                          const schema& result, const std::string& result_name);
+
+// The fields of a message as OpenAPI's parameters of a query: a JSON array that refers to the
+// schemas above. Empty if the fields have no names.
+std::string query_parameters(const schema& message, const std::string& message_name);
 
 // "cart" for "shop::cart".
 std::string without_namespace(const std::string& name);

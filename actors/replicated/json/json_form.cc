@@ -32,7 +32,21 @@ bool has_simple_keys(const schema& all, const schema::type& t) {
   return form_of(all, key) == json_form::text || form_of(all, key) == json_form::integer;
 }
 
+bool is_scalar(const schema& all, const schema::type& t) {
+  const auto form = form_of(all, t);
+  return form <= json_form::text || form == json_form::time;
+}
+
 }  // namespace
+
+query_form query_form_of(const schema& all, const schema::type& t) {
+  const auto form = form_of(all, t);
+  if (is_scalar(all, form == json_form::optional ? type_of_part(all, t, 1) : t))
+    return query_form::plain;
+  return form == json_form::sequence && is_scalar(all, type_of_part(all, t, 0))
+             ? query_form::repeated
+             : query_form::json;
+}
 
 json_form form_of(const schema& all, const schema::type& t) {
   using kind = schema::kind;

@@ -52,6 +52,15 @@ inline const schema::type& type_of_part(const schema& all, const schema::type& t
 // The name of its type, or else its index. Appending an alternative changes no earlier name.
 std::string name_of_alternative(const schema::type& variant, size_t index);
 
+// How the query of a URL has a field.
+enum class query_form : uint8_t {
+  plain,     // a=5, b=text
+  repeated,  // a=1&a=2
+  json,      // a={"b":1}
+};
+
+query_form query_form_of(const schema& all, const schema::type& t);
+
 struct integer_range {
   explicit integer_range(const schema::type& t)
       : is_signed(t.what == schema::kind::signed_number),

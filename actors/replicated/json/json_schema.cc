@@ -166,4 +166,19 @@ std::string json_schemas(const schema& message, const std::string& message_name,
   return all.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
+std::string query_parameters(const schema& message, const std::string& message_name) {
+  if (form_of(message, message.root()) != json_form::object) return "";
+  auto all = nlohmann::json::object();
+  json_describer(message, message_name, json_describer::role::message, all).add();
+  auto parameters = nlohmann::json::array();
+  for (const auto& field : message.root().parts) {
+    nlohmann::json made{{"name", field.name}, {"in", "query"}};
+    const bool is_json = query_form_of(message, message.types[field.type]) == query_form::json;
+    auto& holder = is_json ? made["content"]["application/json"] : made;
+    holder["schema"] = all[message_name]["properties"][field.name];
+    parameters.push_back(std::move(made));
+  }
+  return parameters.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
 }  // namespace troupe::codec

@@ -9,6 +9,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "../proto/cluster_version.h"
 #include "../proto/frames.h"
@@ -16,6 +17,8 @@
 #include "../proto/machine_entries.h"
 
 namespace troupe {
+
+class machine;
 
 // A machine with a format throws this when its program cannot run on the cluster's data. Its node
 // halts, stays for a moment so that the leader learns of the program, and then exits.
@@ -87,6 +90,20 @@ class command_format {
   virtual std::string why_unfit_to_replace(std::string_view description) const {
     return why_unreadable(description);
   }
+
+  // The program that this one is to replace.
+  struct predecessor {
+    std::string_view description;
+    bool is_running = false;         // false: it has made a backup
+    bool keeps_its_version = false;  // the cluster will not switch to a new machine version
+  };
+  struct release_review {
+    std::vector<std::string> refusals, warnings;
+  };
+  // For a program that can read the data: what else its author must know.
+  virtual release_review review_release(const predecessor& /*before*/) const { return {}; }
+  // Asks a machine that has loaded a snapshot for the description of the program that has made it.
+  virtual std::string description_in_snapshot(machine& /*loaded*/) const { return {}; }
 
   // -- for a format whose log has the outcomes of commands --
 

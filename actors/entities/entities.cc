@@ -80,7 +80,8 @@ absl::Status add_entities_to_api(const actor_description& shard, const group_hos
       return absl::InvalidArgumentError(compat::to_plain(why).text);
     return api_target{front, shard_of(key, shards), prefix_of_request(key)};
   };
-  return add_public_messages(shard, {.key_name = "key", .find = find}, to);
+  return add_public_messages(
+      shard, {.key_name = "key", .find = find, .refuse = other_programs::refuser_of(host)}, to);
 }
 
 }  // namespace

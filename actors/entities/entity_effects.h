@@ -21,6 +21,7 @@ class entity_context {
   const std::string& key() const { return write_.self().key; }
   // Cluster time, as the replica that answers estimates it.
   log_time now() const { return write_.now(); }
+  uint64_t type_version() const { return write_.type_version(); }
   uint64_t version() const { return write_.version(); }
 
  private:
@@ -64,6 +65,8 @@ class entity_effects {
   // In the response to a task, it is the id that the worker has got.
   const std::string& sender() const { return write_.sender(); }
   // The version of this type of entity, which rises when all members support the next one.
+  uint64_t type_version() const { return write_.type_version(); }
+  // The same, until the type has its newest version. From then on the greatest of any type.
   uint64_t version() const { return write_.version(); }
   // As in effects<T>.
   log_time now() const { return write_.now(); }

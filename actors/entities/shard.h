@@ -36,7 +36,8 @@ E decode_state(std::string_view bytes) {
 
 template <class E>
 [[gnu::cold]] entity_type describe_entity() {
-  entity_type t{log_name_of<E>()};
+  entity_type t{log_name_of<E>(), names_of<E>()};
+  if constexpr (is_retired_type<E>) t.retired_listing = id_of<listing_of<E>>();
   if constexpr (requires { E::versions; }) {
     t.versions = E::versions;
     t.has_own_versions = true;
@@ -84,7 +85,16 @@ struct shard_layout {
   agenda_index index;
   std::tuple<std::map<std::string, Es>...> tables;
 
+  // All that is left of a retired type is its place.
+  template <class E>
+  void declare_if_dropped([[maybe_unused]] auto& f) {
+    if constexpr (is_retired_type<E> && std::is_empty_v<E> &&
+                  requires { f.declaration_of(nullptr); })
+      f.declaration_of(&std::get<std::map<std::string, E>>(tables)).is_dropped = true;
+  }
+
   friend auto inspect(auto& f, shard_layout& s) {
+    (s.declare_if_dropped<Es>(f), ...);
     return f(s.index,
              f.field(name_of_entity<Es>(), std::get<std::map<std::string, Es>>(s.tables))...);
   }
@@ -165,7 +175,7 @@ class shard {
     using result = typename handler_of<E, M>::stored_value;
     add_wrapper<E, M, request, result>(p, handler_of<E, M>::is_read ? kind::read : kind::write);
     p.builder().add_client_message(log_name_of<request>());
-    p.builder().add_if_public<E, M, request>();
+    p.builder().add_if_public<E, M, result, request>();
     p.add_handler(id_of<request>(), id_of<E>(), {run<E, request, false>});
     add_response<E, M, request, result, Es...>(p);
   }
@@ -193,7 +203,8 @@ class shard {
     p.builder().add_handled(
         described_type::of<Wrapper>(), codec::description_of<Result>(),
         [](std::string_view body) { return codec::decode_stored<Wrapper>(body).has_value(); });
-    if (decltype(retired_of<E>())::template has<M>) p.builder().add_retired(id_of<Wrapper>());
+    if (is_retired_type<E> || decltype(retired_of<E>())::template has<M>)
+      p.builder().add_retired(id_of<Wrapper>());
     return p.add_message(id_of<Wrapper>(), what, id_of<E>());
   }
 

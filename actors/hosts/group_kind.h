@@ -32,6 +32,7 @@ struct group_kind {
   // Set by kind_of and entity_kind: adds the public messages of the kind with this name.
   std::function<absl::Status(const group_host&, const std::string&, api_port&)> add_to_api = {};
   std::shared_ptr<kind_monitor> monitor = nullptr;  // set by entity_kind
+  std::string description = {};  // set by kind_of and entity_kind: as in command_format
 };
 
 // An extension of each replica's handle (raft::extension), which the host sets before `on_start`.

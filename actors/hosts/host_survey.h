@@ -30,6 +30,8 @@ admin_request catalog_news(node_id host);
 
 // No group has this name, so a list of it has only the hosts.
 inline constexpr char only_hosts[] = ".";
+// Likewise. A list of it also has the descriptions of the kinds.
+inline constexpr char only_programs[] = "..";
 
 bool is_drained(const proto::ClusterMap& cluster_map, node_id id);
 // Null if the cluster map lacks it.

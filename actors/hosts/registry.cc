@@ -121,10 +121,19 @@ void registry::describe_for_planner(proto::HostReply& reply) const {
     if (options_.host->pulses.is_up(node_id(host.id()))) reply.add_reached(host.id());
 }
 
+void registry::describe_programs(proto::HostReply& reply) const {
+  for (const auto& kind : options_.replicas->kinds()) {
+    auto& out = *reply.add_kinds();
+    out.set_name(kind.name);
+    out.set_description(kind.description);
+  }
+}
+
 void registry::list(const std::string& name, proto::HostReply& reply) const {
   describe_host(reply);
   const auto now = self_->clock().now();
   if (name.empty() || name == system_group) describe_for_planner(reply);
+  if (name == only_programs) describe_programs(reply);
   if (name == system_group && options_.announcement)
     if (auto last = options_.announcement->get(now))
       *reply.mutable_announcement() = *std::move(last);

@@ -44,6 +44,7 @@ class registry {
   absl::Status take(const proto::Announcement& announcement);
   void describe_host(proto::HostReply& reply) const;
   void describe_for_planner(proto::HostReply& reply) const;
+  void describe_programs(proto::HostReply& reply) const;
   void list(const std::string& name, proto::HostReply& reply) const;
   void list_catalog(proto::HostReply& reply) const;
   void look_for_stalls();

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/sessions/snapshot_section.h"
 #include "actors/replicated/snapshot_layout.h"
+#include "actors/replicated/types/renames.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -179,6 +180,8 @@ absl::Status adopt_library(library_state& library, const program_types& written,
   const auto& own = program.types;
   if (own.is_other_than(written)) return own.can_read(written);
   if (library.agreed) TROUPE_TRY(check_program(program, *library.agreed));
+  for (const auto& finding : undeclared_renames(written, own)) mistakes::log(finding);
+  library.loaded_from = written.bytes();
   library.feed.adopt({all_types_of(written, translator::part::message), own});
   TROUPE_TRY(library.asked.adopt(written, own));
   if (library.agreed) library.asked.follow(*library.agreed, own);

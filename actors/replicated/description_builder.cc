@@ -5,6 +5,7 @@ namespace troupe {
 description_builder::description_builder(const std::string& state_name)
     : made_(new actor_description) {
   made_->types.state_name = state_name;
+  made_->types.public_forms.emplace();
 }
 
 void description_builder::set_state(const described_type& state) {
@@ -44,7 +45,9 @@ void description_builder::add_kind(const request_kind& kind) { made_->kinds.push
 void description_builder::set_is_read(type_hash id, bool is_read) {
   made_->types.is_read[id] = is_read;
 }
-void description_builder::add_public(const actor_description::public_message& m) {
+void description_builder::add_public(const actor_description::public_message& m,
+                                     const public_form& form) {
+  made_->types.public_forms.value()[m.id] = form;
   made_->public_messages.push_back(m);
 }
 void description_builder::add_output(type_hash id) { made_->outputs.insert(id); }

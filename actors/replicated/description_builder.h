@@ -45,10 +45,13 @@ class description_builder {
   void add_kind(const request_kind& kind);
   void set_is_read(type_hash id, bool is_read);
   // Does nothing unless `M` is a public message of `T`. `Logged` is `M`, or its wrapper.
-  template <class T, class M, class Logged = M>
+  template <class T, class M, class Result, class Logged = M>
   void add_if_public() {
     if constexpr (decltype(public_messages_of<T>())::template has<M>)
-      add_public({id_of<Logged>(), log_name_of<T>(), log_name_of<M>(), since_version<M>()});
+      add_public(
+          {id_of<Logged>(), since_version<M>(), &codec::description_of<Logged>().with_cpp_names,
+           &codec::description_of<Result>().with_cpp_names},
+          {names_of<T>(), names_of<M>(), ignores_unknown_fields<M>, has_times_as_text<T>});
   }
   void add_output(type_hash id);
   void add_notice(type_hash id);
@@ -64,7 +67,7 @@ class description_builder {
   void add_call(const call_functions& call);
 
  private:
-  void add_public(const actor_description::public_message& m);
+  void add_public(const actor_description::public_message& m, const public_form& form);
   type_hash add_type(const described_type& type, const std::string& result);
 
   actor_description* made_;

@@ -14,6 +14,8 @@ caf::error error_of_exception() {
   std::string what = "an exception that is no std::exception";
   try {
     throw;
+  } catch (const caf::error& e) {
+    if (e) return e;
   } catch (const std::exception& e) {
     what = e.what();
   } catch (...) {  // NOLINT(bugprone-empty-catch): it has no text of its own

@@ -9,6 +9,7 @@
 #include <caf/expected.hpp>
 #include <caf/fwd.hpp>
 
+#include "../protocol/messages/http_error.h"
 #include "../runtime/compat/shared_messages.h"
 #include "../runtime/compat/signatures.h"
 #include "effects/effects.h"

@@ -11,11 +11,13 @@
 #include "actors/replicated/actor_snapshot.h"
 #include "actors/replicated/typed_state.h"
 #include "actors/replicated/types/own_request.h"
+#include "actors/replicated/types/renames.h"
 
 namespace troupe {
 
-std::string library_machine::refusal(std::string why) {
-  return error_result(make_error(raft_errc::invalid, std::move(why)));
+std::string library_machine::refusal(std::string why, bool ends_with_rollout) {
+  return error_result(ends_with_rollout ? rollout_error(why)
+                                        : make_error(raft_errc::invalid, std::move(why)));
 }
 
 // The error for a message that needs a later machine version. The entry itself names that version,
@@ -66,8 +68,8 @@ void library_machine::apply_one(std::string_view command) {
 
 // A command of an unknown kind gets an empty result.
 void library_machine::apply_own(const own_entry& entry) {
-  if (entry.is<own_request::refused>())
-    result_ = refusal(std::string(entry.payload));
+  if (const auto* refused = entry.as<own_request::refused>())
+    result_ = refusal(std::string(entry.payload), refused->ends_with_rollout != 0);
   else if (entry.is<own_request::decision>())
     apply_decision(entry.payload);
   else if (const auto* life = entry.as<own_request::name_life>())
@@ -103,6 +105,10 @@ void library_machine::apply_decision(std::string_view payload) {
     throw unfit_program(
         absl::StrCat("this program cannot read the cluster's agreed types, as of entry ",
                      context_.at.value, ": ", fit.message()));
+  // A later decision may have the names of a release long ago, since a rename causes none.
+  if (!library_.agreed)
+    for (const auto& finding : undeclared_renames(next->types, program_.types))
+      mistakes::log(finding);
   const auto is_newly_retired = [this](const auto& type) {
     return !library_.agreed || !library_.agreed->retired.contains(type.first);
   };
@@ -165,23 +171,34 @@ bool library_machine::answer(message_entry entry) {
     return true;
   }
   machine_activity::on_handler(entry.id);
-  if (const auto& is_read = program_.types.is_read;
-      is_read.contains(entry.id) && !is_read.at(entry.id)) {
-    result_ = refusal("its handler is `const` at the sender, but not at the node that answers");
-    return true;
-  }
-  if (entry.since > context_.version) {
-    result_ = too_early(entry);
-    return true;
-  }
-  if (!is_described || query_envelope_.to_own().keeps(entry.id)) return read(entry, result_);
-  const auto converted = query_envelope_.to_own().convert(entry.id, entry.body);
+  result_ = refusal_of_read(entry, is_described);
+  if (!result_.empty()) return true;
+  const auto& to_own = query_envelope_.to_own();
+  if (!is_described || to_own.keeps(entry.id)) return read(entry, result_);
+  const auto converted = to_own.convert(entry.id, entry.body);
   if (!converted.ok()) {
-    result_ = refusal(std::string(converted.status().message()));
+    result_ = refusal(std::string(converted.status().message()), to_own.are_related(entry.id));
     return true;
   }
   entry.body = *converted;
   return read(entry, result_);
+}
+
+// Empty if the handler may run. Only a write brings a retired type back into the agreed ones, so a
+// read is retired only while this program says so too.
+std::string library_machine::refusal_of_read(const message_entry& entry, bool is_described) const {
+  const auto& own = program_.types;
+  const auto id = entry.id;
+  if (own.is_read.contains(id) && !own.is_read.at(id))
+    return refusal("its handler is `const` at the sender, but not at the node that answers",
+                   /*ends_with_rollout=*/true);
+  if (entry.since > context_.version) return too_early(entry);
+  const bool is_known = own.find_handled(id) != nullptr;
+  if (const auto& agreed = library_.agreed;
+      agreed && agreed->retired.contains(id) && (!is_known || own.retired.contains(id)))
+    return refusal(codec::printable_name(agreed->retired.at(id)) + " is retired");
+  if (is_known || !is_described) return "";
+  return refusal("the node that answers has no handler for it", /*ends_with_rollout=*/true);
 }
 
 std::string library_machine::answer_own(const own_entry& entry) {
@@ -194,7 +211,9 @@ std::string library_machine::answer_own(const own_entry& entry) {
         pending_calls(codec::decode<wanted_calls>(entry.payload).value_or(wanted_calls())));
   if (entry.is<own_request::waiting_calls>())
     return result_with(agenda_.calls().backlogs(agenda_.now().value));
-  if (entry.is<own_request::description>()) return program_.types.bytes();
+  if (entry.is<own_request::description>())
+    return entry.payload == own_request::of_snapshot ? result_with(library_.loaded_from)
+                                                     : program_.types.bytes();
   if (entry.is<own_request::last_decision>())
     return library_.agreed ? library_.agreed->command() : std::string(1, value_follows);
   if (entry.is<own_request::known_messages>()) {

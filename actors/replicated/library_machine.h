@@ -62,7 +62,7 @@ class library_machine : public machine {
   void note_retirement(const pending_types* known = nullptr);
   program_requirements requirements();
   std::string too_early(const message_entry& entry) const;
-  static std::string refusal(std::string why);
+  static std::string refusal(std::string why, bool ends_with_rollout = false);
 
   const actor_description& program_;
   log_context context_;
@@ -77,6 +77,7 @@ class library_machine : public machine {
   void apply_decision(std::string_view payload);
   void name_life(uint64_t identity, std::string_view payload);
   bool answer(message_entry entry);
+  std::string refusal_of_read(const message_entry& entry, bool is_described) const;
   call_batches pending_calls(const wanted_calls& asked);
 
   open_envelope query_envelope_;

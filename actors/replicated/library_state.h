@@ -19,6 +19,9 @@ struct library_state {
   std::optional<agreed_types> agreed = {};
   uint64_t retired_at = 0;  // as in program_requirements
   feed_notes feed = {};
+  // The description of the program that has made the snapshot, if this state is from one. It is not
+  // saved.
+  std::string loaded_from = {};
 };
 
 // What the node tells a machine beside its commands.

@@ -87,8 +87,10 @@ front::options front_options_at(const raft& node, duration timeout) {
 
 absl::Status serve_api(raft node, const actor_description& what, duration timeout, api_port& port) {
   api_target only{{what, front_options_at(node, timeout)}};
-  TROUPE_TRY(
-      add_public_messages(what, {.find = [only](const auto& /*key*/) { return only; }}, port));
+  TROUPE_TRY(add_public_messages(what,
+                                 {.find = [only](const auto& /*key*/) { return only; },
+                                  .refuse = other_programs::refuser_of(node, what.types.bytes())},
+                                 port));
   return port.serve(caf::actor_cast<caf::actor>(node.server()), node.extension<shutdown_hook>());
 }
 
@@ -229,6 +231,7 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
     node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
     attach_couriers(node.server().home_system(), node, what, receiver);
   };
+  kind.description = what.types.bytes();
   kind.add_to_api = std::bind_front(add_public_messages_of_groups, std::cref(what));
   return kind;
 }

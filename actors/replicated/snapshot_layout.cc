@@ -91,6 +91,7 @@ source_ptr with_types(const library_state& library, const program_types& types, 
   if (const auto& agreed = library.agreed; agreed && agreed->cluster != cluster_version::none)
     more[versions_part] = codec::encode(std::tie(agreed->cluster, agreed->entity_versions));
   agenda_layout::save_appendix(library.asked, more);
+  types.save_public_forms(more);
   const snapshot_types section{types.with(more), omitted_fields,
                                agenda_layout::save_calls_and_clients(library.asked)};
   return with_section(types_section, codec::encode(section), std::move(rest));
@@ -113,6 +114,7 @@ absl::Status load_types(std::string_view bytes, content& into) {
   if (!section) return absl::FailedPreconditionError("its description of the types cannot be read");
   const auto more = section->program.take_appendix().value_or(format_appendix());
   into.types = std::move(section->program);
+  into.types.load_public_forms(more);
   into.omitted_fields = section->omitted_fields;
   auto& library = into.library;
   if (!agenda_layout::load_calls_and_clients(library.asked, section->calls_and_clients) ||

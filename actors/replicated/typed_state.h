@@ -110,7 +110,7 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     auto& d = b.fields();
     (b.add_client_message(log_name_of<Ms>()), ...);
     (b.set_is_read(id_of<Ms>(), handler<T, Ms>::is_read), ...);
-    (b.add_if_public<T, Ms>(), ...);
+    (b.add_if_public<T, Ms, typename handler<T, Ms>::stored_value>(), ...);
     (b.add_output(id_of<Outputs>()), ...);
     d.outputs_have_life = has_life_in_outputs<T>;
     d.idempotency_window = idempotency_window_of<T>();

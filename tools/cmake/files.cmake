@@ -121,7 +121,8 @@ set(troupe_library_units
     actors/hosts/placement/move_steps.cc
     actors/hosts/placement/planner.cc
     actors/hosts/placement/readiness.cc"
-  "actors/hosts/start/founding.cc
+  "actors/hosts/start/check_findings.cc
+    actors/hosts/start/founding.cc
     actors/hosts/start/host.cc
     actors/hosts/start/host_join.cc
     actors/hosts/start/join_scanner.cc
@@ -316,9 +317,11 @@ set(troupe_library_units
     actors/replicated/agreement/command_filter.cc
     actors/replicated/agreement/envelope_plan.cc
     actors/replicated/agreement/message_check.cc
+    actors/replicated/agreement/release_review.cc
     actors/replicated/agreement/type_agreement.cc"
   "actors/replicated/api/encoded_front.cc
     actors/replicated/api/json_message.cc
+    actors/replicated/api/other_programs.cc
     actors/replicated/api/public_messages.cc"
   "actors/replicated/effects/agenda.cc
     actors/replicated/effects/call_courier.cc
@@ -334,9 +337,11 @@ set(troupe_library_units
     actors/replicated/effects/timer_format.cc
     actors/replicated/effects/timer_table.cc"
   "actors/replicated/json/from_json.cc
+    actors/replicated/json/json_breaks.cc
     actors/replicated/json/json_form.cc
     actors/replicated/json/json_parser.cc
     actors/replicated/json/json_schema.cc
+    actors/replicated/json/json_time.cc
     actors/replicated/json/protobuf_json.cc
     actors/replicated/json/to_json.cc"
   "actors/replicated/sessions/deduplicator.cc
@@ -362,6 +367,7 @@ set(troupe_library_units
     actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
+    actors/replicated/types/renames.cc
     actors/replicated/types/response.cc
     actors/replicated/types/schema.cc
     actors/replicated/types/value_hash.cc
@@ -732,6 +738,7 @@ set(troupe_headers
   "actors/hosts/replica_restarts.h"
   "actors/hosts/replica_set.h"
   "actors/hosts/routing.h"
+  "actors/hosts/start/check_findings.h"
   "actors/hosts/start/founding.h"
   "actors/hosts/start/host_join.h"
   "actors/hosts/start/join_scanner.h"
@@ -906,6 +913,7 @@ set(troupe_headers
   "actors/protocol/messages/errors.h"
   "actors/protocol/messages/exchanges.h"
   "actors/protocol/messages/host_messages.h"
+  "actors/protocol/messages/http_error.h"
   "actors/protocol/messages/interfaces.h"
   "actors/protocol/messages/lifetime.h"
   "actors/protocol/messages/machine_status.h"
@@ -992,9 +1000,11 @@ set(troupe_headers
   "actors/replicated/agreement/command_filter.h"
   "actors/replicated/agreement/envelope_plan.h"
   "actors/replicated/agreement/message_check.h"
+  "actors/replicated/agreement/release_review.h"
   "actors/replicated/agreement/type_agreement.h"
   "actors/replicated/api/encoded_front.h"
   "actors/replicated/api/json_message.h"
+  "actors/replicated/api/other_programs.h"
   "actors/replicated/api/public_messages.h"
   "actors/replicated/connect.h"
   "actors/replicated/description_builder.h"
@@ -1056,6 +1066,7 @@ set(troupe_headers
   "actors/replicated/types/compiler_notes.h"
   "actors/replicated/types/compiler_warning.h"
   "actors/replicated/types/conversion.h"
+  "actors/replicated/types/declarations.h"
   "actors/replicated/types/describe.h"
   "actors/replicated/types/entries.h"
   "actors/replicated/types/enumerators.h"
@@ -1071,6 +1082,7 @@ set(troupe_headers
   "actors/replicated/types/protobuf_schema.h"
   "actors/replicated/types/reader.h"
   "actors/replicated/types/released_entries.h"
+  "actors/replicated/types/renames.h"
   "actors/replicated/types/request_kind.h"
   "actors/replicated/types/response.h"
   "actors/replicated/types/schema.h"

@@ -46,7 +46,8 @@ void due_work::migrate_some(outcome_maker& maker, type_hash type, const entity_t
     const auto stored = maker.draft().find(entity);
     if (!stored || !table.is_outdated(stored->layout)) continue;
     if (!maker.take_turn(turns::source::migration)) break;
-    if (maker.migrate(entity)) continue;
+    if (table.is_retired()) maker.add_outcome({entity, {state_change::kind::erased}});
+    if (table.is_retired() || maker.migrate(entity)) continue;
     next_migration_ = maker.draft().now() + entity_write::wait_for_members_ms;
     break;
   }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/protocol/messages/http_error.h"
 #include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/types/response.h"
 
@@ -12,11 +13,12 @@ std::string failure_result(raft_errc code, std::string why) {
   return error_result(make_error(code, std::move(why)));
 }
 
-// A caller takes a handler's error as final, so a delayed attempt must not succeed. But these two
-// codes ask for another attempt.
+// A caller takes a handler's error as final, so a delayed attempt must not succeed. But these
+// three errors ask for another attempt.
 bool is_final(const handled_message& h) {
-  return !h.error || (h.has_failed_by(handled_message::cause::handler) &&
-                      !(h.error == raft_errc::busy) && !(h.error == raft_errc::not_ready));
+  return !h.error ||
+         (h.has_failed_by(handled_message::cause::handler) && !(h.error == raft_errc::busy) &&
+          !(h.error == raft_errc::not_ready) && http_status_in(h.error) != 429);
 }
 
 // The response to a call that was set aside travels as a call.

@@ -29,6 +29,11 @@ outcome_encoder::outcome_encoder(const shard_program& program, command_format::r
       agreement_(program.description(), members),
       filter_(program.description(), {}, with_decide(members)) {
   if (agreement_.catch_up()) decision_ = agreement_.agreed()->command();
+  using part = translator::part;
+  for (const auto& [id, types] : agreement_.others()) {
+    const auto own = all_types_of(program.description().types, part::result);
+    others_.push_back({id, {own, types, part::public_result}, {own, types, part::result}});
+  }
 }
 
 const command_format::readers& outcome_encoder::with_decide(command_format::readers& members) {
@@ -41,6 +46,21 @@ absl::Status outcome_encoder::encode(entity_outcome& o) {
     TROUPE_TRY(encode_state(o.entity.type, o.state.bytes));
   for (auto& effect : o.effects) TROUPE_TRY(encode_effect(effect));
   if (o.event && o.event->retry && o.event->fired == 0) return encode_effect(*o.event->retry);
+  return absl::OkStatus();
+}
+
+absl::Status outcome_encoder::check_result(const addressed_message& request,
+                                           std::string_view result) const {
+  const auto& own = program_.description();
+  const auto id = request.entry.id;
+  for (const auto& [member, for_clients, for_entities] : others_) {
+    if (request.is_from_entity() && own.unhandled_responses.contains(own.calls.at(id).response))
+      break;
+    const auto& reader = request.is_from_entity() ? for_entities : for_clients;
+    if (const auto read = reader.convert_result(id, result); !read.ok())
+      return absl::UnavailableError(
+          absl::StrCat("node ", member.value, " cannot read ", read.status().message()));
+  }
   return absl::OkStatus();
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/entities/program/outcome.h"
 #include "actors/entities/program/shard_program.h"
@@ -23,9 +24,16 @@ class outcome_encoder {
   std::optional<frames> filter(frames_view commands) { return filter_(commands); }
   // Converts the state and the effects to the agreed types. Precondition: there is no decision.
   absl::Status encode(entity_outcome& o);
+  // Checks that each member could pass the result on to the request's sender.
+  absl::Status check_result(const addressed_message& request, std::string_view result) const;
 
  private:
   using conversion = absl::StatusOr<codec::conversion>;
+  // From the leader's results to those of a member with other types.
+  struct result_readers {
+    node_id member;
+    translator for_clients, for_entities;
+  };
 
   const command_format::readers& with_decide(command_format::readers& members);
   absl::Status encode_state(type_hash type, std::string& state);
@@ -37,6 +45,7 @@ class outcome_encoder {
   type_agreement agreement_;
   command_filter filter_;
   std::map<type_hash, conversion> states_, messages_;
+  std::vector<result_readers> others_;
 };
 
 }  // namespace troupe::entity_detail

@@ -71,6 +71,9 @@ handled_message run_unless_suspect(const shard_draft& shard, const addressed_mes
 handled_message outcome_maker::run(const addressed_message& m, const attempt& a) {
   auto h = run_unless_suspect(draft_, m, a);
   has_refused_ |= h.is_suspect();
+  if (h.error || !m.is_request()) return h;
+  if (const auto fit = encoder_.check_result(m, h.result); !fit.ok())
+    h.fail(handled_message::cause::rollout, rollout_error(std::string(fit.message())));
   return h;
 }
 
@@ -109,7 +112,7 @@ caf::error outcome_maker::respond(const addressed_message& m) {
 void outcome_maker::admit(handled_message& h, bool ignores_memory) {
   using why = handled_message::cause;
   if (const auto encoded = encoder_.encode(h.outcome); !encoded.ok())
-    h.fail(why::rollout, make_error(raft_errc::invalid, std::string(encoded.message())));
+    h.fail(why::rollout, rollout_error(std::string(encoded.message())));
   if (size_of_outcome(h.outcome) + h.result.size() > max_outcome_bytes)
     h.fail(why::limit, make_error(raft_errc::too_large,
                                   absl::StrCat("a write makes at most ", max_outcome_bytes,

@@ -139,8 +139,7 @@ absl::StatusOr<std::string> exported_line(const shard_store& store, const entity
   TROUPE_TRY_LET(const auto state, report_state(store, entity));
   TROUPE_TRY_LET(const auto timers, all.timers_of(entity).as_member("timers"));
   TROUPE_TRY_LET(const auto tasks, all.tasks_of(entity).as_member("tasks"));
-  const auto version = std::min(store.version_of(entity.type),
-                                store.program().at(entity.type).versions.newest.value);
+  const auto version = store.own_version_of(entity.type);
   auto line =
       absl::StrCat(begin_object(store, entity), R"(,"state":)", state, timers, tasks,
                    R"(,"version":)", version, R"(,"last_id":)", store.asked().last_id(), "}");

@@ -7,7 +7,7 @@
 
 #include <absl/strings/str_cat.h>
 
-#include "../../replicated/types/entries.h"
+#include "../../replicated/types/program_types.h"
 #include "keys.h"
 
 namespace troupe::entity_detail {
@@ -86,7 +86,7 @@ inline std::string prefix_of_timer(const std::string& key, const uint64_t id) {
 
 template <class E>
 struct listing_of {
-  static std::string make_log_name() { return log_name_of<E>() + "/troupe::list_entities"; }
+  static std::string make_log_name() { return log_name_of<E>() + listing_suffix; }
 
   list_entities what;
 

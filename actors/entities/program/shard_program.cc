@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
-#include "actors/replicated/json/json.h"
 
 namespace troupe::entity_detail {
 
@@ -41,6 +40,7 @@ entity_message& shard_program::add_message(type_hash id, entity_message::kind wh
   using kind = entity_message::kind;
   if (what == kind::read || what == kind::write) builder_.set_is_read(id, what == kind::read);
   const auto schema = codec::schema::parse(description_.types.messages.at(id).schema);
+  if (what == kind::response) description_.unhandled_responses.insert(id);
   // The requests of an entity are added before its timers.
   const auto twin =
       what == kind::timer ? id_of_name(absl::StrReplaceAll(name_of(id), {{"/timer/", "/"}})) : 0;
@@ -54,6 +54,7 @@ entity_message& shard_program::add_message(type_hash id, entity_message::kind wh
 
 void shard_program::add_handler(type_hash message, type_hash entity, entity_handler handler) {
   messages_.at(message).handlers[entity] = handler;
+  description_.unhandled_responses.erase(message);
 }
 
 const entity_type* shard_program::find(type_hash id) const {
@@ -97,10 +98,10 @@ absl::StatusOr<type_hash> shard_program::type_named(const std::string& name) con
   std::vector<type_hash> found;
   std::string all;
   for (const auto id : type_ids_) {
-    const auto& own = at(id).name;
-    if (own == name) return id;
-    if (codec::without_namespace(own) == name) found.push_back(id);
-    absl::StrAppend(&all, all.empty() ? "" : ", ", own);
+    const auto& names = at(id).names;
+    if (std::ranges::count(names, name) != 0) return id;
+    if (std::ranges::count(names, name, codec::without_namespace) != 0) found.push_back(id);
+    absl::StrAppend(&all, all.empty() ? "" : ", ", names.front());
   }
   if (found.size() == 1) return found.front();
   return absl::NotFoundError("name one of these types: " + all);

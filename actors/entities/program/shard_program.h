@@ -16,8 +16,10 @@ namespace troupe::entity_detail {
 class entity_write;
 
 struct entity_type {
-  std::string name;
-  version_range versions;
+  std::string name;                // in the log
+  std::vector<std::string> names;  // as from names_of
+  version_range versions = {};
+  type_hash retired_listing = 0;   // if the type is retired: the id of its listing_of
   bool has_own_versions = false;   // the struct declares `versions`
   uint64_t feed_retention_ms = 0;  // 0: it has no feed
   // These may throw.
@@ -92,7 +94,7 @@ class shard_program {
   const std::vector<type_hash>& type_ids() const { return type_ids_; }
   const entity_type* find(type_hash id) const;
   const entity_type& at(type_hash id) const { return types_.at(id); }
-  // `name` is a log name, with or without its namespace.
+  // `name` is any of a type's names, with or without its namespace.
   absl::StatusOr<type_hash> type_named(const std::string& name) const;
   const std::map<type_hash, entity_message>& messages() const { return messages_; }
   const std::string& name_of(type_hash message) const {

@@ -61,14 +61,18 @@ class entity_table {
                                       const entity_type& as) const;
 
   // Whether the leader must log such a state again, because it was computed or has an older
-  // version.
+  // version; or must erase it, because the type is retired.
   bool is_outdated(uint64_t layout) const {
-    return layout == computed_layout || layouts_[layout].version < version();
+    return is_retired_ || layout == computed_layout || layouts_[layout].version < version();
   }
+  bool is_retired() const { return is_retired_; }
+  void set_retired(bool is_retired) { is_retired_ = is_retired; }
   bool has_computed_states() const { return layouts_[computed_layout].states != 0; }
   // Where the leader's pass over the outdated states goes on, if one is under way. It is no part of
   // the replicated state.
-  const std::optional<std::string>& migrates_from() const { return migrates_from_; }
+  std::optional<std::string> migrates_from() const {
+    return is_retired_ && !states_.empty() ? "" : migrates_from_;
+  }
   void begin_migration();
   // A new leader may begin a pass that this replica has seen completed.
   void continue_migration(const std::optional<std::string>& from) {
@@ -96,6 +100,7 @@ class entity_table {
   state_map states_;
   change_index changes_;
   size_t bytes_ = 0;
+  bool is_retired_ = false;  // it follows from the agreed types
   std::optional<std::string> migrates_from_;
 };
 

@@ -164,6 +164,7 @@ void retry_later(const shard_draft& shard, const addressed_message& m, handled_m
 log_time entity_write::now() const { return shard_.now(); }
 std::chrono::milliseconds entity_write::calendar_time() const { return shard_.calendar_time(); }
 uint64_t entity_write::version() const { return shard_.store().version_of(self().type); }
+uint64_t entity_write::type_version() const { return shard_.store().own_version_of(self().type); }
 bool entity_write::is_of_earlier_entity(uint64_t id) const { return shard_.is_earlier(self(), id); }
 uint64_t entity_write::next_id() const {
   return shard_.last_id() + made_.outcome.effects.size() + 1;

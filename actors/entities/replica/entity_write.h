@@ -112,6 +112,7 @@ class entity_write {
   // Since the Unix epoch. Log time may be ahead of it.
   std::chrono::milliseconds calendar_time() const;
   uint64_t version() const;
+  uint64_t type_version() const;
   // Whether the call or task with this id was made by an entity of this key that was erased.
   bool is_of_earlier_entity(uint64_t id) const;
 

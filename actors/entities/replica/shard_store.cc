@@ -1,5 +1,6 @@
 #include "actors/entities/replica/shard_store.h"
 
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
@@ -16,6 +17,10 @@ uint64_t shard_store::version_of(type_hash type) const {
   const bool is_behind = table != nullptr && table->has_agreed_layout() &&
                          table->version() < program_.at(type).versions.newest.value;
   return is_behind ? table->version() : context_.version.value;
+}
+
+uint64_t shard_store::own_version_of(type_hash type) const {
+  return std::min(version_of(type), program_.at(type).versions.newest.value);
 }
 
 const entity_table* shard_store::table_of(type_hash type) const {
@@ -80,8 +85,12 @@ void shard_store::follow(const agreed_types& agreed) {
   for (const auto& [name, version] : agreed.entity_versions)
     content_.tables.try_emplace(id_of_name(name), "")
         .first->second.agree(schema_of_entity(agreed.types.state, name), version);
-  for (auto& [id, table] : content_.tables)
-    if (const auto* type = program_.find(id)) table.begin_feed(type->feed_retention_ms);
+  for (auto& [id, table] : content_.tables) {
+    const auto* type = program_.find(id);
+    if (type == nullptr) continue;
+    table.begin_feed(type->feed_retention_ms);
+    table.set_retired(agreed.retired.contains(type->retired_listing));
+  }
   cluster_ = agreed.cluster;
   from_agreed_ = {all_types_of(agreed.types, translator::part::message),
                   program_.description().types};

@@ -61,6 +61,8 @@ class shard_store {
   machine_version version() const { return context_.version; }
   // The version that the handlers of this type see.
   uint64_t version_of(type_hash type) const;
+  // The same, but never one that only another type declares.
+  uint64_t own_version_of(type_hash type) const;
   // Null if the type has none yet.
   const entity_table* table_of(type_hash type) const;
   uint64_t entity_count() const;

@@ -19,6 +19,7 @@
 #include "actors/hosts/host_survey.h"
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/routing.h"
+#include "actors/hosts/start/check_findings.h"
 #include "actors/hosts/start/member_replay.h"
 #include "actors/operations/join/member_list.h"
 #include "storage/env/posix_env.h"
@@ -41,7 +42,7 @@ absl::Status check_version(machine& program, machine_version version) {
 
 // -- a backup -------------------------------------------------------------------------------------
 
-absl::Status check_backup(const std::string& file, machine& program) {
+absl::Status check_backup(const std::string& file, machine& program, check_findings& found) {
   const auto files = storage::make_posix_env();
   const auto backup = storage::snapshot_reader::open(*files, file);
   if (const auto whole = backup.ok() ? (*backup)->verify() : backup.status(); !whole.ok())
@@ -49,8 +50,11 @@ absl::Status check_backup(const std::string& file, machine& program) {
   try {
     const node_config config;
     machine_rules rules(program, config);
-    const auto loaded = load_backup(**backup, program, rules);
-    return loaded.ok() ? loaded : absl::FailedPreconditionError(loaded.message());
+    if (const auto loaded = load_backup(**backup, program, rules); !loaded.ok())
+      return absl::FailedPreconditionError(loaded.message());
+    if (const auto format = program.format())
+      found.add(format->review_release({format->description_in_snapshot(program)}));
+    return absl::OkStatus();
   } catch (const std::exception& e) {
     return absl::FailedPreconditionError(e.what());
   }
@@ -106,7 +110,7 @@ class running_cluster {
   }
 
   // `group` is empty for a plain cluster.
-  absl::Status check(const machine_maker& make, const std::string& group) {
+  absl::Status check(const machine_maker& make, const std::string& group, check_findings& found) {
     const auto& via = group.empty() ? given_ : replicas_.at(group);
     const auto view = ask<status>(via, status_request{}, is_usable);
     if (!view) return absl::UnavailableError("no member with a leader answered in time");
@@ -121,7 +125,7 @@ class running_cluster {
     auto config = options_.node;
     if (options_.skip_entries_by_group.contains(group))
       config.skip_entries = options_.skip_entries_by_group.at(group);
-    return replay_members(make, *view, servers, config);
+    return replay_members(make, *view, servers, config, found);
   }
 
   // For the end of the result.
@@ -196,7 +200,15 @@ class running_cluster {
 
   // One replay stands for all members with the same snapshot and results.
   absl::Status replay_members(const machine_maker& make, const status& view,
-                              const std::vector<peer_actor>& servers, const node_config& config) {
+                              const std::vector<peer_actor>& servers, const node_config& config,
+                              check_findings& found) {
+    const auto program = make();
+    const bool keeps_version = program->supported_versions().newest <= view.machine.version;
+    const auto review = [&](const status& member) {
+      found.add(
+          program->format()->review_release({member.machine.description, true, keeps_version}));
+    };
+    review(view);
     constexpr std::chrono::seconds timeout(2);
     auto left = view.members.nodes();
     std::map<log_index, std::vector<core::result_mark>> replayed;  // by the end of the snapshot
@@ -207,6 +219,7 @@ class running_cluster {
       if (!own || !left.contains(own->id) || !view.members.admits(own->id, own->incarnation))
         continue;
       left.erase(own->id);
+      if (own->machine.description != view.machine.description) review(*own);
       TROUPE_TRY_LET(const auto data, data_of(*own, server));
       if (data.results.empty()) not_replayed_.insert(own->id);
       const auto known =
@@ -254,7 +267,7 @@ bool is_backup(const std::string& source) {
 // loading would overwrite. So only its kind and version are checked.
 absl::Status check_group(const std::string& group, const std::string& kind,
                          const std::vector<group_kind>& kinds, running_cluster* cluster,
-                         const std::string& backup) try {
+                         const std::string& backup, check_findings& found) try {
   const auto known = std::ranges::find(kinds, kind, &group_kind::name);
   if (known == kinds.end())
     return absl::FailedPreconditionError(
@@ -263,9 +276,9 @@ absl::Status check_group(const std::string& group, const std::string& kind,
     if (auto made = known->make_machine(group)) return made;
     throw std::runtime_error("its kind makes no machine");
   };
-  if (cluster != nullptr) return cluster->check(make, group);
+  if (cluster != nullptr) return cluster->check(make, group, found);
   const auto program = make();
-  return program->format() ? check_backup(backup_file_of(backup, group), *program)
+  return program->format() ? check_backup(backup_file_of(backup, group), *program, found)
                            : absl::OkStatus();
 } catch (const std::exception& e) {
   return absl::FailedPreconditionError(e.what());
@@ -276,13 +289,14 @@ absl::Status check_group(const std::string& group, const std::string& kind,
 absl::StatusOr<std::string> check_actor_program(caf::actor_system& system,
                                                 const member_options& options,
                                                 const machine_maker& make) {
+  check_findings found;
   if (is_backup(options.check_against)) {
-    TROUPE_TRY(check_backup(options.check_against, *make()));
-    return "the backup";
+    TROUPE_TRY(check_backup(options.check_against, *make(), found));
+    return found.result_for("the backup");
   }
   TROUPE_TRY_LET(const auto cluster, running_cluster::at(system, options));
-  TROUPE_TRY(cluster->check(make, ""));
-  return "the cluster" + cluster->reservations();
+  TROUPE_TRY(cluster->check(make, "", found));
+  return found.result_for("the cluster" + cluster->reservations());
 }
 
 absl::StatusOr<std::string> check_host_program(caf::actor_system& system,
@@ -294,22 +308,22 @@ absl::StatusOr<std::string> check_host_program(caf::actor_system& system,
     TROUPE_TRY_LET(cluster, running_cluster::at(system, options));
   }
   TROUPE_TRY_LET(const auto groups, cluster ? cluster->list_groups() : groups_in_backup(source));
+  check_findings found;
   for (const auto& [name, kind] : groups)
-    if (const auto fit = check_group(name, kind, kinds, cluster.get(), source); !fit.ok())
+    if (const auto fit = check_group(name, kind, kinds, cluster.get(), source, found); !fit.ok())
       return absl::Status(fit.code(),
                           absl::StrCat("group ", absl::CHexEscape(name), ": ", fit.message()));
-  return absl::StrCat(groups.size(), groups.size() == 1 ? " group" : " groups",
-                      cluster ? cluster->reservations() : "");
+  return found.result_for(absl::StrCat(groups.size(), groups.size() == 1 ? " group" : " groups",
+                                       cluster ? cluster->reservations() : ""));
 }
 
 // The program's actors may run already, so no destructor is called.
 void exit_with(const absl::StatusOr<std::string>& checked) {
   const bool is_unfit = absl::IsFailedPrecondition(checked.status());
-  const auto line =
-      checked.ok()
-          ? absl::StrCat("this program can run on the data of ", *checked, "\n")
-          : absl::StrCat(is_unfit ? "refused: " : "cannot check: ", checked.status().message(),
-                         "\n");
+  const auto line = checked.ok()
+                        ? absl::StrCat("this program can run on the data of ", *checked, "\n")
+                        : absl::StrCat(is_unfit ? "refused: " : "cannot check: ",
+                                       with_advice(std::string(checked.status().message())), "\n");
   static_cast<void>(std::fputs(line.c_str(), stdout));
   static_cast<void>(std::fflush(nullptr));
   std::_Exit(checked.ok() ? 0 : is_unfit ? 1 : 2);

@@ -18,7 +18,7 @@ http::reply api_error(int status, const std::string& why, api_effect effect) {
                             {"may_have_taken_effect", effect == api_effect::possible}};
   return {{status, body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
            "application/json"},
-          status == 503 ? "Retry-After: 1\r\n" : ""};
+          status == 503 || status == 429 ? "Retry-After: 1\r\n" : ""};
 }
 
 }  // namespace troupe

@@ -15,10 +15,11 @@ namespace troupe {
 inline constexpr size_t max_idempotency_key_bytes = 255;
 
 struct api_request {
-  std::string key;
-  std::string_view body;
-  std::string idempotency_key;                             // empty: none
-  std::vector<std::pair<std::string, std::string>> query;  // decoded; only without a body
+  std::string_view type = {}, message = {};  // as in its path
+  std::string key = {};
+  std::string_view body = {};
+  std::string idempotency_key = {};                             // empty: none
+  std::vector<std::pair<std::string, std::string>> query = {};  // decoded; only without a body
 };
 
 struct api_operation {
@@ -29,12 +30,19 @@ struct api_operation {
   // Its path is /TYPE/KEY/MESSAGE, or /TYPE/MESSAGE if `key_name` is empty.
   std::string type, key_name, message;
   bool is_read = false;
+  // Further names for the path, which the document does not have.
+  std::vector<std::string> former_types = {}, former_messages = {};
   std::string schemas = "{}";         // JSON, for the components of OpenAPI
   std::string query_parameters = {};  // JSON, for a GET in OpenAPI; empty: it describes none
   // Returns the function that sends the request, or null if it has responded already. Both run in
   // the port's thread, and must not block.
   std::function<std::function<void()>(const api_request& request, http::responder respond)> call;
 };
+
+// Responds to a request that this program does not know: with `refusal`, or with 503 if a rollout
+// is bringing a program that does. It must not block.
+using api_refuser =
+    std::function<void(const api_request& request, http::reply refusal, http::responder respond)>;
 
 enum class api_effect : uint8_t { none, possible };
 

@@ -188,7 +188,14 @@ absl::Status api_port::add(api_operation operation) {
   if (std::ranges::count(operations_, name, &api_operation::schema_name) != 0)
     return wrong_api_option("api-address", "two public messages have the name ", name,
                             ", since namespaces do not count");
+  // A current name wins over another operation's former one.
   positions_[{operation.type, operation.message}] = operations_.size();
+  auto types = operation.former_types, messages = operation.former_messages;
+  types.push_back(operation.type);
+  messages.push_back(operation.message);
+  for (const auto& type : types)
+    for (const auto& message : messages)
+      positions_.try_emplace({type, message}, operations_.size());
   operations_.push_back(std::move(operation));
   return absl::OkStatus();
 }
@@ -251,10 +258,13 @@ void api_port::route(const http::request& r, http::responder respond) {
     if (!decoded) return respond(api_error(400, "a '%' in the path is written as %25"));
     part = *std::move(decoded);
   }
-  const bool has_names = parts.size() >= 3 && parts[0].empty();
-  const auto found = has_names ? positions_.find({parts[1], parts.back()}) : positions_.end();
+  const auto unknown = [] {
+    return api_error(404, "there is no such public message; /openapi.json lists them");
+  };
+  if (parts.size() < 3 || !parts[0].empty()) return respond(unknown());
+  const auto found = positions_.find({parts[1], parts.back()});
   if (found == positions_.end())
-    return respond(api_error(404, "there is no such public message; /openapi.json lists them"));
+    return refuse_({.type = parts[1], .message = parts.back()}, unknown(), std::move(respond));
   const auto& o = operations_[found->second];
   const bool has_key = !o.key_name.empty();
   if (parts.size() != (has_key ? 4 : 3))
@@ -274,9 +284,9 @@ void api_port::route(const http::request& r, http::responder respond) {
     return respond(
         api_error(400, absl::StrCat("send one Idempotency-Key of 1 to ", max_idempotency_key_bytes,
                                     " bytes, without a comma")));
-  auto send =
-      o.call({has_key ? parts[2] : "", r.body, *std::move(idempotency_key), *std::move(query)},
-             std::move(respond));
+  auto send = o.call({parts[1], parts.back(), has_key ? parts[2] : "", r.body,
+                      *std::move(idempotency_key), *std::move(query)},
+                     std::move(respond));
   if (send) unsent_.push_back(std::move(send));
 }
 

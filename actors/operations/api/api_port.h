@@ -28,6 +28,8 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
                                             status_page_options pages);
 
   absl::Status add(api_operation operation);
+  // For the paths that no operation has.
+  void set_refuser(api_refuser refuse) { refuse_ = std::move(refuse); }
   // The port closes when `root` exits. `hook` is that of its node or host.
   absl::Status serve(const caf::actor& root, shutdown_hook& hook);
 
@@ -44,10 +46,13 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   bool is_stopping() const override;
   http::reply refusal(int status, const std::string& why) const override;
 
-  // These three do not change once it serves.
+  // These four do not change once it serves.
   std::vector<api_operation> operations_;
   std::map<std::pair<std::string, std::string>, size_t> positions_;  // by type and message
   std::string document_;
+  api_refuser refuse_ = [](const auto&, http::reply refusal, const http::responder& respond) {
+    respond(std::move(refusal));
+  };
   std::atomic<bool> serves_ = false;
 
   std::string own_name_;

@@ -1,6 +1,7 @@
 #include "actors/operations/api/openapi.h"
 
 #include <set>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -72,6 +73,8 @@ json describe_operation(const api_operation& o, const std::string& id) {
             {"summary", o.is_read ? "Reads" : "Writes"},
             {"requestBody", body_with(o.schema_name(), "The message")}};
   made["responses"]["200"] = body_with(o.result_schema_name(), "The result");
+  made["responses"]["4XX"] =
+      body_with("failure", "The request is refused, or its handler has failed");
   made["responses"]["default"] = body_with("failure", "An error");
   if (!o.key_name.empty())
     made["parameters"][0] = {
@@ -94,6 +97,23 @@ json describe_get(const api_operation& o, const std::string& id) {
   return made;
 }
 
+// The schema of a type is called NAME#HASH so far. It gets the bare name, with a number after it if
+// another type has that.
+std::string with_plain_names(const json& document) {
+  std::set<std::string> taken;
+  std::vector<std::pair<std::string, std::string>> renamed;
+  for (const auto& schema : document["components"]["schemas"].items()) taken.insert(schema.key());
+  for (const auto& schema : document["components"]["schemas"].items()) {
+    const auto end = schema.key().find('#');
+    if (end == std::string::npos) continue;
+    auto name = schema.key().substr(0, end);
+    for (int n = 2; !taken.insert(name).second; ++n)
+      name = absl::StrCat(schema.key().substr(0, end), "_", n);
+    renamed.emplace_back(schema.key(), name);
+  }
+  return absl::StrReplaceAll(document.dump(2, ' ', false, json::error_handler_t::replace), renamed);
+}
+
 }  // namespace
 
 std::string openapi_document(std::span<const api_operation> operations, bool needs_token) {
@@ -112,7 +132,7 @@ std::string openapi_document(std::span<const api_operation> operations, bool nee
     made["components"]["securitySchemes"]["token"] = {{"type", "http"}, {"scheme", "bearer"}};
     made["security"][0]["token"] = json::array();
   }
-  return made.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+  return with_plain_names(made) + "\n";
 }
 
 }  // namespace troupe

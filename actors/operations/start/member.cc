@@ -113,9 +113,9 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   if (!format) return j;
   j.query = format->requirements_query();
   j.objection = [format](const status& s, std::string_view answer) {
+    if (const auto fit = format->assess_requirements(answer)) return fit->obstacle;
     const auto& theirs = s.machine.description;
-    if (auto why = theirs.empty() ? "" : format->why_unreadable(theirs); !why.empty()) return why;
-    return format->assess_requirements(answer).value_or(command_format::program_fitness()).obstacle;
+    return theirs.empty() ? "" : format->why_unreadable(theirs);
   };
   return j;
 }

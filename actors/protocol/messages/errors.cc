@@ -1,12 +1,15 @@
 #include "actors/protocol/messages/errors.h"
 
+#include "actors/protocol/messages/http_error.h"
 #include "actors/runtime/compat/errors.h"
 #include "caf/sec.hpp"
 
 namespace troupe {
 namespace {
 
-constexpr char category[] = "raft";
+constexpr char category[] = "raft", http_category[] = "http";
+// The code of an error has one byte, and is not 0.
+constexpr int http_status_of_code_0 = 399;
 
 }  // namespace
 
@@ -65,6 +68,8 @@ caf::error make_error(raft_errc code, std::string text) {
 // The errors of 3e732a3 and 6c8345e have no text.
 std::string to_text(const caf::error& error) {
   const auto plain = compat::to_plain(error);
+  if (plain.category == http_category)
+    return "http " + std::to_string(http_status_in(error)) + ": " + plain.text;
   if (plain.category != category) return compat::render(error);
   return "raft: " +
          (plain.text.empty() ? std::string(to_string(raft_errc(plain.code))) : plain.text);
@@ -72,6 +77,19 @@ std::string to_text(const caf::error& error) {
 
 void add_error_texts(caf::actor_system_config& config) {
   compat::add_category(config, category, to_text);
+  compat::add_category(config, http_category, to_text);
+}
+
+caf::error http_error(int status, std::string text) {
+  if (status < 400 || status > 499) status = 422;
+  return compat::from_plain(
+      {static_cast<uint8_t>(status - http_status_of_code_0), http_category, std::move(text)});
+}
+
+int http_status_in(const caf::error& error) {
+  const auto plain = compat::to_plain(error);
+  return plain.category == http_category && plain.code <= 100 ? http_status_of_code_0 + plain.code
+                                                              : 0;
 }
 
 bool is_raft_error(const caf::error& error) { return compat::to_plain(error).category == category; }

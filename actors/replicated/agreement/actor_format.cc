@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/agreement/command_filter.h"
+#include "actors/replicated/agreement/release_review.h"
 #include "actors/replicated/types/own_request.h"
 
 namespace troupe {
@@ -70,6 +71,16 @@ std::string actor_format::why_unfit_beside(std::string_view description) const {
           name_of_type(id), ": its handler has ", is_read ? "gained" : "lost",
           " `const`, so its requests would fail during the rollout; add a new message instead");
   return "";
+}
+
+command_format::release_review actor_format::review_release(const predecessor& before) const {
+  return review_of(program_, before);
+}
+
+std::string actor_format::description_in_snapshot(machine& loaded) const {
+  frames answer;
+  loaded.query(bytes_of({own_request::description{}, own_request::of_snapshot}), answer);
+  return answer.empty() ? "" : value_in_result<std::string>(*answer.begin()).value_or("");
 }
 
 std::string actor_format::name_of_type(uint32_t id) const {

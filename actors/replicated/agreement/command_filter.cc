@@ -12,7 +12,8 @@ namespace troupe {
 namespace {
 
 std::string refused_entry(const absl::Status& why) {
-  return bytes_of({own_request::refused{}, {why.message().data(), why.message().size()}});
+  const own_request::refused request{absl::IsUnavailable(why) ? 1U : 0U};
+  return bytes_of({request, {why.message().data(), why.message().size()}});
 }
 
 }  // namespace
@@ -91,6 +92,8 @@ command_filter::replacement command_filter::replace_idempotent(const own_entry& 
     return absl::InvalidArgumentError("the bytes are no message");
   TROUPE_TRY_LET(auto converted,
                  is_described ? replace_described(*message) : replace_undescribed(*message));
+  if (const auto* type = is_described && !has_decided_ ? plan_->find(message->id) : nullptr)
+    request.fingerprint = type->fingerprint_of(message->body).value_or(request.fingerprint);
   if (converted) request.entry = *std::move(converted);
   const uint64_t window_ms = std::max<int64_t>(own_.idempotency_window.count(), 0);
   return bytes_of(
@@ -102,12 +105,12 @@ command_filter::replacement command_filter::replace_idempotent(const own_entry& 
 absl::Status command_filter::check_members_support(const own_entry& entry) const {
   const auto needed = entry.needed_version();
   if (needed > last_version_without_barrier && !agreement_.may_use(needed))
-    return absl::FailedPreconditionError(
+    return absl::UnavailableError(
         absl::StrCat("requires cluster version ", cluster_version_number(needed)));
   const auto lacking = agreement_.member_known_to_lack(needed);
   if (!lacking) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat(
-      "node ", lacking.value, " runs a release of Troupe ", released::words_for_lacking(needed)));
+  return absl::UnavailableError(absl::StrCat("node ", lacking.value, " runs a release of Troupe ",
+                                             released::words_for_lacking(needed)));
 }
 
 command_filter::replacement command_filter::replace_envelope(const own_entry& entry) {
@@ -144,18 +147,18 @@ command_filter::replacement command_filter::replace_report(own_request::report r
   return bytes_of({own_request::report{}, codec::encode(client_report{report.session})});
 }
 
-// Converts a call or response that an envelope carries. If a member cannot read a response, its
-// result is replaced by a lost one instead of being refused, since the target has handled the call.
-// Retired types are accepted for responses and for calls that this program makes itself: groups of
-// one program call each other, and may still have such calls under way.
+// Converts a call or response that an envelope carries. If a member cannot read a response, that
+// waits for the rollout. But one that no handler takes loses its result, and holds up no later
+// call. Retired types are accepted for responses and for calls that this program makes itself:
+// groups of one program call each other, and may still have such calls under way.
 absl::Status command_filter::replace_carried(bool is_response, std::string& message) {
   if (own_.is_shard && is_response && message.empty()) return absl::OkStatus();  // it comes later
   const auto entry = parse_entry(message);
   if (!entry) return absl::InvalidArgumentError("the bytes are no message");
   is_response |= own_.is_late_response(entry->id);
   auto made = replace_described(*entry, is_response || own_.calls.contains(entry->id));
-  if (!made.ok() && is_response && plan_->as_sent().is_as_own(entry->id) &&
-      own_.lose_result.contains(entry->id)) {
+  if (!made.ok() && own_.unhandled_responses.contains(entry->id) &&
+      plan_->as_sent().is_as_own(entry->id)) {
     auto lost = own_.lose_result.at(entry->id)(entry->body);
     if (!lost) return made.status();
     message = *std::move(lost);

@@ -1,6 +1,20 @@
 #include "actors/replicated/agreement/envelope_plan.h"
 
+#include "actors/replicated/types/value_hash.h"
+
 namespace troupe {
+namespace {
+
+std::optional<std::pair<codec::schema, codec::conversion>> conversion_if_narrower(
+    const std::string& sent, const std::string& first) {
+  if (codec::conversion::check_not_narrower(sent, first, "").ok()) return std::nullopt;
+  auto schema = codec::schema::parse(first);
+  auto how = conversion_for_log(sent, {"", first, ""});
+  if (!schema || !how.ok()) return std::nullopt;
+  return std::pair(*std::move(schema), *std::move(how));
+}
+
+}  // namespace
 
 absl::StatusOr<codec::conversion> conversion_for_log(const std::string& sent,
                                                      const message_type& agreed) {
@@ -26,6 +40,9 @@ std::string envelope_plan::plan_types(const std::string& types, const program_ty
     if (wanted == nullptr) continue;
     if (auto how = conversion_for_log(used.schema, *wanted); how.ok())
       type.to_agreed = *std::move(how);
+    const auto& firsts = agreed->first_schemas;
+    type.narrower =
+        conversion_if_narrower(used.schema, firsts.contains(id) ? firsts.at(id) : wanted->schema);
     const auto* leaders = own.find(id);
     type.wants_all_fields = leaders != nullptr && !codec::conversion::other_initial_value(
                                                        wanted->schema, used.schema, leaders->schema)
@@ -33,6 +50,12 @@ std::string envelope_plan::plan_types(const std::string& types, const program_ty
     used.schema = wanted->schema;
   }
   return logged.empty() ? types : codec::encode(logged);
+}
+
+std::optional<uint64_t> envelope_plan::sent_type::fingerprint_of(std::string_view body) const {
+  if (!narrower) return std::nullopt;
+  const auto value = narrower->second(body);
+  return value.ok() ? std::optional(codec::hash_of_value(narrower->first, *value)) : std::nullopt;
 }
 
 std::optional<std::string> envelope_plan::sent_type::convert(std::string_view body) const {

@@ -18,6 +18,9 @@ class envelope_plan {
     bool keeps_bytes() const { return to_agreed && to_agreed->keeps_bytes(); }
     // The body in the agreed type; nullopt if it does not fit.
     std::optional<std::string> convert(std::string_view body) const;
+    // As in idempotent_request, but the same for senders whose numbers have different widths.
+    // Nullopt: the sender's own will do.
+    std::optional<uint64_t> fingerprint_of(std::string_view body) const;
 
     std::string schema;
     bool is_agreed = false;
@@ -26,6 +29,8 @@ class envelope_plan {
     // conversion would drop a value that the members then replace by theirs.
     bool wants_all_fields = false;
     std::optional<codec::conversion> to_agreed = {};
+    // The first agreed type, if the sender has wider numbers.
+    std::optional<std::pair<codec::schema, codec::conversion>> narrower = {};
   };
 
   // `types` is an encoded used_types. Both references must outlive this object.

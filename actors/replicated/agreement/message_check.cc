@@ -20,10 +20,18 @@ absl::Status message_check::at_all(const message_entry& entry) const {
   for (size_t i = 0; i < to_others_.size(); ++i) {
     const auto& m = members_->others()[i];
     if (const auto there = at_member(m.types, to_others_[i], entry); !there.ok())
-      return absl::FailedPreconditionError(
+      return absl::UnavailableError(
           absl::StrCat("node ", m.id.value, " cannot read ", there.message()));
   }
   return absl::OkStatus();
+}
+
+absl::Status message_check::refusal_of_unknown(type_hash id) const {
+  if (const auto* agreed = members_->agreed(); agreed != nullptr && agreed->retired.contains(id))
+    return absl::FailedPreconditionError(codec::printable_name(agreed->retired.at(id)) +
+                                         " is retired");
+  return absl::UnavailableError(
+      absl::StrCat("the leader has no handler for message ", absl::Hex(id, absl::kZeroPad8)));
 }
 
 // A member that does not describe its types is assumed to have the leader's. Such a member converts
@@ -31,18 +39,17 @@ absl::Status message_check::at_all(const message_entry& entry) const {
 absl::Status message_check::at_leader(const message_entry& entry) const {
   const auto* own = own_->types.find_handled(entry.id);
   if (own == nullptr && entry.since) return absl::OkStatus();
-  if (own == nullptr)
-    return absl::FailedPreconditionError(absl::StrCat("the leader has no handler for message ",
-                                                      absl::Hex(entry.id, absl::kZeroPad8)));
+  if (own == nullptr) return refusal_of_unknown(entry.id);
   auto body = absl::StatusOr<std::string>(std::string(entry.body));
   if (!to_own_.keeps(entry.id)) body = to_own_.convert(entry.id, entry.body);
   if (!body.ok())
-    return absl::FailedPreconditionError(
-        absl::StrCat("the leader cannot read ", body.status().message()));
+    return {to_own_.are_related(entry.id) ? absl::StatusCode::kUnavailable
+                                          : absl::StatusCode::kFailedPrecondition,
+            absl::StrCat("the leader cannot read ", body.status().message())};
   if (const auto older = members_->member_known_to_lack(cluster_version::envelopes);
       older && *body != entry.body)
-    return absl::FailedPreconditionError(absl::StrCat(
-        own->name, " has other fields here, and node ", older.value, " cannot convert them"));
+    return absl::UnavailableError(absl::StrCat(own->name, " has other fields here, and node ",
+                                               older.value, " cannot convert them"));
   if (own_->is_readable.at(entry.id)(*body)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       absl::StrCat("the leader cannot read ", own->name, ": the bytes do not fit its fields"));

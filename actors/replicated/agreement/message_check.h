@@ -18,11 +18,12 @@ class message_check {
 
   // Whether the sender has the leader's schema. It has then decoded the message itself.
   bool is_as_own(type_hash id) const { return is_described(id) && as_own_.at(id); }
-  // An error is the reason for the sender.
+  // An error is the reason for the sender. It is kUnavailable if the end of a rollout removes it.
   absl::Status at_leader(const message_entry& entry) const;
   absl::Status at_all(const message_entry& entry) const;
 
  private:
+  absl::Status refusal_of_unknown(type_hash id) const;
   bool is_described(type_hash id) const { return as_own_.contains(id); }
   absl::Status at_member(const program_types& types, const translator& to_member,
                          const message_entry& entry) const;

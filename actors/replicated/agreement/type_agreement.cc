@@ -111,7 +111,7 @@ absl::StatusOr<message_type> type_agreement::common_type(type_hash id) const {
     if (type != nullptr && knows_agreement(*candidate) && std::ranges::all_of(all, covers))
       return *type;
   }
-  return absl::FailedPreconditionError("the members have no version of " + name + " in common");
+  return absl::UnavailableError("the members have no version of " + name + " in common");
 }
 
 void type_agreement::note_first_schema(type_hash id, const std::string& before,

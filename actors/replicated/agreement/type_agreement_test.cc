@@ -188,7 +188,8 @@ TEST_F(type_agreement_test, a_release_can_be_rolled_back_until_its_new_field_is_
   run({machine_of<second>(), machine_of<first>()});
   EXPECT_EQ(
       send(agreeing::with_fee<0>{5, 1}),
-      "raft: node 2 cannot read deposit: field 2 (fee) is used, and the reader does not have it");
+      "raft: node 2 cannot read deposit: field 2 (fee) is used, and the reader does not have it"
+      "; try again after the upgrade");
   run({machine_of<second>(), machine_of<second>()});
   EXPECT_EQ(send(agreeing::with_fee<0>{5}), "10");
   EXPECT_EQ(refusal_of(machine_of<first>()), "");

@@ -1,16 +1,22 @@
 #include "actors/replicated/api/json_message.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
+#include "actors/protocol/messages/http_error.h"
 #include "actors/replicated/json/json.h"
 #include "actors/runtime/compat/errors.h"
-#include "storage/try.h"
 
 namespace troupe {
 namespace {
 
-codec::schema schema_of_message(const actor_description& program, type_hash id) {
-  auto whole = codec::schema::parse(program.types.messages.at(id).schema).value();
-  return program.is_shard ? whole.of_last_field() : whole;
+codec::json_style style_of(const public_form& form) {
+  return {form.ignores_unknown_fields, form.has_times_as_text, /*writes_former_names=*/true};
+}
+
+std::vector<std::string> without_namespaces(std::vector<std::string> names) {
+  std::ranges::transform(names, names.begin(), codec::without_namespace);
+  return names;
 }
 
 // Clients and proxies repeat a request after 503, so that is only for one without an effect.
@@ -35,30 +41,49 @@ int http_status_of(raft_errc code, api_effect effect) {
 
 }  // namespace
 
+std::vector<std::string> type_names_in_paths(const program_types& program, const public_form& form,
+                                             const std::string& kind) {
+  return without_namespaces(kind.empty() || kind == program.state_name ? form.type_names
+                                                                       : std::vector{kind});
+}
+
+absl::StatusOr<std::string> read_request(const codec::schema& message, const public_form& form,
+                                         const api_request& request) {
+  return request.body.empty() ? codec::from_query(message, request.query, style_of(form))
+                              : codec::from_json(message, request.body, style_of(form));
+}
+
 json_message::json_message(const actor_description& program,
                            const actor_description::public_message& which)
     : program_(program),
       which_(which),
+      form_(program.types.public_forms.value().at(which.id)),
       is_read_(program.types.is_read.at(which.id)),
-      message_(schema_of_message(program, which.id)),
-      result_(codec::schema::parse(program.types.messages.at(which.id).result).value()) {}
+      message_(program.is_shard ? which.message->of_last_field() : *which.message),
+      result_(*which.result) {}
 
-api_operation json_message::describe(const std::string& type, std::string key_name) const {
-  api_operation o{codec::without_namespace(type), std::move(key_name),
-                  codec::without_namespace(which_.name), is_read_};
-  o.schemas = codec::json_schemas(message_, o.schema_name(), result_, o.result_schema_name());
-  if (is_read_) o.query_parameters = codec::query_parameters(message_, o.schema_name());
+api_operation json_message::describe(const std::string& kind, std::string key_name) const {
+  const auto types = type_names_in_paths(program_.types, form_, kind);
+  const auto messages = without_namespaces(form_.message_names);
+  api_operation o{types.front(),
+                  std::move(key_name),
+                  messages.front(),
+                  is_read_,
+                  {types.begin() + 1, types.end()},
+                  {messages.begin() + 1, messages.end()}};
+  const auto style = style_of(form_);
+  o.schemas =
+      codec::json_schemas(message_, o.schema_name(), result_, o.result_schema_name(), style);
+  if (is_read_) o.query_parameters = codec::query_parameters(message_, style);
   return o;
 }
 
 absl::StatusOr<std::string> json_message::entry_for(std::string_view prefix,
-                                                    const api_request& request) const {
-  TROUPE_TRY_LET(const auto value, request.body.empty() ? codec::from_query(message_, request.query)
-                                                        : codec::from_json(message_, request.body));
+                                                    std::string_view message) const {
   std::string entry;
   begin_entry(which_.id, which_.since, entry);
   const auto head_size = entry.size();
-  entry.append(prefix).append(value);
+  entry.append(prefix).append(message);
   if (is_readable(std::string_view(entry).substr(head_size))) return entry;
   return absl::InvalidArgumentError("the message's `inspect` refuses it, or a key is there twice");
 }
@@ -76,7 +101,7 @@ http::reply json_message::reply_for(raft_errc code, const std::string& result) c
     return api_error(503, "no leader answered in time");
   const bool has_result = code == raft_errc::none;
   if (has_result && result.starts_with(value_follows)) {
-    auto text = codec::to_json(result_, std::string_view(result).substr(1));
+    auto text = codec::to_json(result_, std::string_view(result).substr(1), style_of(form_));
     if (text.ok()) return {{200, *std::move(text), "application/json"}};
     return api_error(500, absl::StrCat("the result has no JSON form: ", text.status().message()),
                      if_handled);
@@ -86,12 +111,14 @@ http::reply json_message::reply_for(raft_errc code, const std::string& result) c
   if (text.empty()) text = to_text(error);
   code = code_of(error, raft_errc::invalid);
   // Such a result is of another version of the program, or was too large to keep.
-  if (has_result && code == raft_errc::outcome_unknown) return api_error(500, text, if_handled);
+  if (has_result && code == raft_errc::outcome_unknown)
+    return api_error(is_read_ ? 503 : 500, text, if_handled);
   // Unlike an entity, a replicated actor keeps what its handler has changed before an error.
   const bool keeps_changes = has_result && !program_.is_shard && !is_declined(result, which_.since);
   const auto effect =
       keeps_changes || code == raft_errc::outcome_unknown ? if_handled : api_effect::none;
-  return api_error(http_status_of(code, effect), text, effect);
+  const auto chosen = http_status_in(error);
+  return api_error(chosen != 0 ? chosen : http_status_of(code, effect), text, effect);
 }
 
 }  // namespace troupe

@@ -9,15 +9,26 @@
 
 namespace troupe {
 
+// The names for TYPE in the paths of a message, with the current one first. A kind of groups that
+// has a name of its own replaces those of the struct.
+std::vector<std::string> type_names_in_paths(const program_types& program, const public_form& form,
+                                             const std::string& kind);
+// Returns the bytes of the message in a request.
+absl::StatusOr<std::string> read_request(const codec::schema& message, const public_form& form,
+                                         const api_request& request);
+
 class json_message {
  public:
   // Both live until the process ends.
   json_message(const actor_description& program, const actor_description::public_message& which);
 
-  // Without its `call`.
-  api_operation describe(const std::string& type, std::string key_name) const;
+  // Without its `call`. `kind` is that of its groups, or empty.
+  api_operation describe(const std::string& kind, std::string key_name) const;
+  absl::StatusOr<std::string> read(const api_request& request) const {
+    return read_request(message_, form_, request);
+  }
   // `prefix` has the fields before the message in the wrapper of a shard.
-  absl::StatusOr<std::string> entry_for(std::string_view prefix, const api_request& request) const;
+  absl::StatusOr<std::string> entry_for(std::string_view prefix, std::string_view message) const;
   http::reply reply_for(raft_errc code, const std::string& result) const;
 
  private:
@@ -25,6 +36,7 @@ class json_message {
 
   const actor_description& program_;
   const actor_description::public_message& which_;
+  const public_form& form_;
   const bool is_read_;
   const codec::schema message_, result_;
 };

@@ -22,7 +22,12 @@ std::function<void()> call_with_json(const std::shared_ptr<const json_message>& 
                                      const std::shared_ptr<const api_routing>& routing,
                                      const api_request& request, http::responder respond) {
   const auto target = routing->find(request.key);
-  auto entry = target.ok() ? message->entry_for(target->prefix, request) : target.status();
+  const auto value = target.ok() ? message->read(request) : target.status();
+  if (target.ok() && absl::IsInvalidArgument(value.status())) {
+    routing->refuse(request, refusal_of_request(value.status()), std::move(respond));
+    return nullptr;
+  }
+  auto entry = value.ok() ? message->entry_for(target->prefix, *value) : value.status();
   if (!entry.ok()) {
     respond(refusal_of_request(entry.status()));
     return nullptr;
@@ -70,10 +75,10 @@ struct group_fronts {
 absl::Status add_public_messages(const actor_description& program, api_routing routing,
                                  api_port& to) {
   const auto shared = std::make_shared<const api_routing>(std::move(routing));
+  to.set_refuser(shared->refuse);
   for (const auto& m : program.public_messages) {
     const auto message = std::make_shared<const json_message>(program, m);
-    auto operation =
-        message->describe(shared->type.empty() ? m.type : shared->type, shared->key_name);
+    auto operation = message->describe(shared->kind, shared->key_name);
     operation.call = std::bind_front(call_with_json, message, shared);
     TROUPE_TRY(to.add(std::move(operation)));
   }
@@ -83,7 +88,9 @@ absl::Status add_public_messages(const actor_description& program, api_routing r
 absl::Status add_public_messages_of_groups(const actor_description& program, const group_host& host,
                                            const std::string& kind, api_port& to) {
   return add_public_messages(program,
-                             {kind, "group", group_fronts{program, weak_handle(host), kind}}, to);
+                             {kind, "group", group_fronts{program, weak_handle(host), kind},
+                              other_programs::refuser_of(host)},
+                             to);
 }
 
 front::options front_options_for(const group_host& host, const std::string& group,

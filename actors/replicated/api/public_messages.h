@@ -7,6 +7,7 @@
 #include "actors/group_host.h"
 #include "actors/operations/api/api_port.h"
 #include "actors/replicated/api/encoded_front.h"
+#include "actors/replicated/api/other_programs.h"
 
 namespace troupe {
 
@@ -17,10 +18,11 @@ struct api_target {
 };
 
 struct api_routing {
-  std::string type = {};      // empty: that of each message
+  std::string kind = {};      // of the groups, for their paths; empty for entities and a plain node
   std::string key_name = {};  // as in api_operation
   // Called only in the thread of the port.
   std::function<absl::StatusOr<api_target>(const std::string& key)> find;
+  api_refuser refuse;
 };
 
 absl::Status add_public_messages(const actor_description& program, api_routing routing,

@@ -31,8 +31,7 @@ std::optional<Number> integer_in(const schema::type& t, const nlohmann::json& va
   if (value.is_number_integer()) return checked(value.get<int64_t>());
   if (!value.is_string()) return std::nullopt;
   const auto& text = value.get_ref<const std::string&>();
-  for (const auto& [number, name] : t.names)
-    if (name == text) return checked(number);
+  if (const auto named = enumerator_named(t, text)) return checked(*named);
   Number n = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
   return error == std::errc() && end == text.data() + text.size() ? checked(n) : std::nullopt;
@@ -44,10 +43,11 @@ class json_reader {
   using json = nlohmann::json;
   using type = schema::type;
 
-  // An export has whatever counts the program has stored.
+  // An export has whatever counts the program has stored, and may be older than a required field.
   enum class source : uint8_t { caller, exported };
 
-  json_reader(const schema& all, source from) : all_(all), source_(from) {}
+  json_reader(const schema& all, source from, json_style style)
+      : all_(all), source_(from), style_(style) {}
 
   absl::StatusOr<std::string> read(const json& value) && {
     const bool ok = put(all_.root(), value);
@@ -73,7 +73,8 @@ class json_reader {
       case json_form::text:
         return put_text(value);
       case json_form::protobuf: {
-        const auto bytes = protobuf_from_json(*find_protobuf(t.detail), value.dump());
+        const auto bytes = protobuf_from_json(*find_protobuf(t.detail), value.dump(),
+                                              style_.ignores_unknown_fields);
         return bytes.ok() ? add(*bytes) : fail(bytes.status().message());
       }
       case json_form::time:
@@ -149,42 +150,54 @@ class json_reader {
     if (value.is_null() && t.parts.empty()) return true;
     if (!value.is_object()) return fail("expected an object");
     for (const auto& member : value.items()) {
-      if (std::ranges::count(t.parts, member.key(), &schema::part::name) != 0) continue;
+      if (style_.ignores_unknown_fields || field_named(t, member.key()) != nullptr) continue;
       std::string known;
       for (const auto& p : t.parts)
-        absl::StrAppend(&known, known.empty() ? ", only " : ", ", p.name);
+        if (!p.declared.is_removed)
+          absl::StrAppend(&known, known.empty() ? ", only " : ", ", p.name);
       return fail("there is no such field", known) || failed_in(member.key());
     }
-    for (const auto& p : t.parts) {
-      const auto member = value.find(p.name);
-      if (member == value.end())
-        out_ += p.initial;
-      else if (!put(all_.types[p.type], *member))
-        return failed_in(p.name);
+    return std::ranges::all_of(t.parts, [&](const auto& p) { return put_field(t, p, value); });
+  }
+
+  // A result has a field under all its names, and a caller may send that back. A removed field
+  // keeps the caller's value, since a member with the old program may handle the request.
+  bool put_field(const type& t, const schema::part& field, const json& object) {
+    auto member = object.find(field.name);
+    for (const auto& name : field.declared.former_names) {
+      const auto other = object.find(name);
+      if (other == object.end() || field_named(t, name) != &field) continue;
+      if (member != object.end() && *member != *other)
+        return fail("it is the same field as ", member.key(), ", and has another value") ||
+               failed_in(name);
+      member = other;
     }
-    return true;
+    if (member == object.end()) return put_missing(field) || failed_in(field.name);
+    return put(all_.types[field.type], *member) || failed_in(member.key());
+  }
+
+  bool put_missing(const schema::part& field) {
+    out_ += field.initial;
+    return !field.declared.is_required || source_ == source::exported || fail("it is required");
   }
 
   bool put_tuple(const type& t, const json& value) {
-    if (!value.is_array() || value.size() > t.parts.size())
+    if (!value.is_array() || (value.size() > t.parts.size() && !style_.ignores_unknown_fields))
       return fail("expected an array of up to ", t.parts.size(),
                   ", since the fields have no names");
     for (size_t i = 0; i < t.parts.size(); ++i)
-      if (i >= value.size())
-        out_ += t.parts[i].initial;
-      else if (!put(type_of_part(all_, t, i), value[i]))
+      if (!(i < value.size() ? put(type_of_part(all_, t, i), value[i]) : put_missing(t.parts[i])))
         return failed_at(i);
     return true;
   }
 
   bool put_variant(const type& t, const json& value) {
+    if (value.is_object() && value.size() == 1)
+      if (const auto& name = value.begin().key(); const auto i = alternative_named(t, name))
+        return (add(*i) && put(type_of_part(all_, t, *i), value[name])) || failed_in(name);
     std::string names;
-    for (size_t i = 0; i < t.parts.size(); ++i) {
-      const auto name = name_of_alternative(t, i);
-      if (value.size() == 1 && value.contains(name))
-        return (add(i) && put(type_of_part(all_, t, i), value[name])) || failed_in(name);
-      absl::StrAppend(&names, i == 0 ? "" : ", ", name);
-    }
+    for (size_t i = 0; i < t.parts.size(); ++i)
+      absl::StrAppend(&names, i == 0 ? "" : ", ", name_of_alternative(t, i));
     return fail("expected an object with one of these members: ", names);
   }
 
@@ -234,6 +247,7 @@ class json_reader {
 
   const schema& all_;
   const source source_;
+  const json_style style_;
   form_cache forms_{all_};
   std::string out_, path_, error_;
 };
@@ -255,8 +269,8 @@ absl::Status add_from_query(const schema& all, const std::string& name, const st
   };
   const bool is_new = !object.contains(name);
   auto& value = object[name];
-  const auto field = std::ranges::find(all.root().parts, name, &schema::part::name);
-  if (field == all.root().parts.end()) return absl::OkStatus();  // json_reader refuses it
+  const auto* field = field_named(all.root(), name);
+  if (field == nullptr) return absl::OkStatus();  // json_reader decides
   const auto& t = all.types[field->type];
   const auto form = query_form_of(all, t);
   if (form == query_form::repeated) {
@@ -276,23 +290,24 @@ absl::Status add_from_query(const schema& all, const std::string& name, const st
 }  // namespace
 
 absl::StatusOr<std::string> from_query(
-    const schema& type, const std::vector<std::pair<std::string, std::string>>& fields) {
+    const schema& type, const std::vector<std::pair<std::string, std::string>>& fields,
+    json_style style) {
   const auto form = form_of(type, type.root());
   if (form != json_form::object && !fields.empty())
     return absl::InvalidArgumentError("this message has no form for a query; send it with POST");
   auto value = form == json_form::tuple ? nlohmann::json::array() : nlohmann::json::object();
   for (const auto& [name, text] : fields) TROUPE_TRY(add_from_query(type, name, text, value));
-  return json_reader(type, json_reader::source::caller).read(value);
+  return json_reader(type, json_reader::source::caller, style).read(value);
 }
 
-absl::StatusOr<std::string> from_json(const schema& type, std::string_view text) {
+absl::StatusOr<std::string> from_json(const schema& type, std::string_view text, json_style style) {
   const auto value = parse_json(text);
   TROUPE_TRY(value.status());
-  return json_reader(type, json_reader::source::caller).read(*value);
+  return json_reader(type, json_reader::source::caller, style).read(*value);
 }
 
 absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value) {
-  return json_reader(type, json_reader::source::exported).read(value);
+  return json_reader(type, json_reader::source::exported, {}).read(value);
 }
 
 }  // namespace troupe::codec

@@ -6,17 +6,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
-#include "actors/replicated/json/json.h"
 #include "actors/replicated/json/protobuf_json.h"
 
 namespace troupe::codec {
 namespace {
-
-bool is_like_optional(const schema& all, const schema::type& t) {
-  if (t.what != schema::kind::variant || t.parts.size() != 2) return false;
-  const auto& first = type_of_part(all, t, 0);
-  return t.parts[0].name.empty() && first.what == schema::kind::structure && first.parts.empty();
-}
 
 bool has_distinct_names(const schema::type& t) {
   return std::ranges::all_of(t.parts, [&](const auto& p) {
@@ -66,9 +59,8 @@ json_form form_of(const schema& all, const schema::type& t) {
       return has_distinct_names(t) ? json_form::object : json_form::tuple;
     case kind::variant:
       // In an optional of an optional, null would have two meanings.
-      return is_like_optional(all, t) && !is_like_optional(all, type_of_part(all, t, 1))
-                 ? json_form::optional
-                 : json_form::variant;
+      return all.is_optional(t) && !all.is_optional(type_of_part(all, t, 1)) ? json_form::optional
+                                                                             : json_form::variant;
     case kind::array:
     case kind::container:
       break;
@@ -81,6 +73,28 @@ std::string name_of_alternative(const schema::type& variant, size_t index) {
   for (size_t earlier = 0; earlier < index; ++earlier)
     if (without_namespace(variant.parts[earlier].name) == name) name.clear();
   return name.empty() ? std::to_string(index) : name;
+}
+
+std::optional<size_t> alternative_named(const schema::type& variant, const std::string& name) {
+  for (size_t i = 0; i < variant.parts.size(); ++i)
+    if (name_of_alternative(variant, i) == name) return i;
+  for (size_t i = 0; i < variant.parts.size(); ++i)
+    if (std::ranges::count(variant.parts[i].declared.former_names, name, without_namespace) != 0)
+      return i;
+  return std::nullopt;
+}
+
+const schema::part* field_named(const schema::type& object, const std::string& name) {
+  auto field = std::ranges::find(object.parts, name, &schema::part::name);
+  if (field == object.parts.end())
+    field = std::ranges::find_if(object.parts, [&](const auto& p) { return p.has_name(name); });
+  return field != object.parts.end() ? &*field : nullptr;
+}
+
+std::optional<int64_t> enumerator_named(const schema::type& t, const std::string& name) {
+  for (const auto& [value, current] : t.names)
+    if (current == name) return value;
+  return t.former_names.contains(name) ? std::optional(t.former_names.at(name)) : std::nullopt;
 }
 
 std::optional<wide_integer> whole_number(std::string_view decimal, int shift) {
@@ -110,11 +124,6 @@ nlohmann::json json_of_whole_number(wide_integer n) {
   if (n < INT64_MIN || n > UINT64_MAX) return nullptr;
   if (n < 0) return static_cast<int64_t>(n);
   return static_cast<uint64_t>(n);
-}
-
-std::string without_namespace(const std::string& name) {
-  const auto last = name.rfind("::", name.find('<'));
-  return last != std::string::npos ? name.substr(last + 2) : name;
 }
 
 }  // namespace troupe::codec

@@ -19,7 +19,7 @@ enum class json_form : uint8_t {
   real,
   text,
   protobuf,
-  time,      // its count; a request may have a date or a duration as text
+  time,      // its count; or a date or a duration as text
   object,    // a struct whose fields have names
   tuple,     // any other struct
   optional,  // null, or the value
@@ -51,6 +51,11 @@ inline const schema::type& type_of_part(const schema& all, const schema::type& t
 
 // The name of its type, or else its index. Appending an alternative changes no earlier name.
 std::string name_of_alternative(const schema::type& variant, size_t index);
+
+// These three also know former names. A current one wins.
+std::optional<size_t> alternative_named(const schema::type& variant, const std::string& name);
+const schema::part* field_named(const schema::type& object, const std::string& name);
+std::optional<int64_t> enumerator_named(const schema::type& t, const std::string& name);
 
 // How the query of a URL has a field.
 enum class query_form : uint8_t {
@@ -92,6 +97,8 @@ class time_unit {
   // Of a date in RFC 3339 or a duration in ISO 8601. A null if the text is neither, or has no
   // count.
   nlohmann::json count_of(const std::string& text) const;
+  // Nothing if no such text means exactly this count, as after the year 9999.
+  std::optional<std::string> text_of(wide_integer count) const;
   // The unit in which `count` is a date of this century, if it is far from one in this unit.
   std::optional<std::string_view> likelier_unit(double count) const;
 

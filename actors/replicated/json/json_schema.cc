@@ -1,12 +1,13 @@
 #include <algorithm>
-#include <map>
 
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/json/json.h"
 #include "actors/replicated/json/json_form.h"
 #include "actors/replicated/json/protobuf_json.h"
+#include "actors/replicated/types/codec.h"
 
 namespace troupe::codec {
 namespace {
@@ -19,29 +20,18 @@ class json_describer {
   // some.
   enum class role : uint8_t { message, result };
 
-  json_describer(const schema& all, std::string name, role of, json& into)
-      : all_(all), name_(std::move(name)), role_(of), into_(into) {}
+  // The schemas of structs and enums go `into` an object.
+  json_describer(const schema& all, role of, json_style style, json& into)
+      : all_(all), role_(of), style_(style), into_(into) {}
 
-  void add() && { into_[name_] = describe_once(0); }
-
- private:
-  // A type that contains itself needs a name. So does an enum, which generators would otherwise
-  // name after its field.
-  json describe_once(uint32_t index) {
-    const auto name = index == 0 ? name_ : absl::StrCat(name_, ".", index);
-    if (const auto [known, is_new] = is_recursive_.emplace(index, false); !is_new) {
-      known->second = true;
-      return reference_to_schema(name);
-    }
-    auto made = describe(all_.types[index]);
-    const bool needs_name =
-        is_recursive_.extract(index).mapped() || !all_.types[index].names.empty();
-    if (!needs_name || index == 0) return made;
-    into_[name] = std::move(made);
+  // A struct or enum gets a reference, so that generated classes have the names of the C++ types.
+  // Only through a struct can a type contain itself.
+  json refer_to(const type& t) {
+    if (t.cpp_name.empty() || (t.what < schema::kind::text && t.names.empty())) return describe(t);
+    const auto name = name_of(t);
+    if (into_.emplace(name, nullptr).second) into_[name] = describe(t);
     return reference_to_schema(name);
   }
-
-  json part(const type& t, size_t i) { return describe_once(t.parts[i].type); }
 
   json describe(const type& t) {
     switch (form_of(all_, t)) {
@@ -50,7 +40,7 @@ class json_describer {
       case json_form::integer:
         return of_integer(t);
       case json_form::real:
-        return {{"type", "number"}, {"format", text_of(t)}};
+        return of_real(t);
       case json_form::text:
         return {{"type", "string"}};
       case json_form::protobuf:
@@ -76,6 +66,25 @@ class json_describer {
     return made;
   }
 
+ private:
+  json part(const type& t, size_t i) { return refer_to(type_of_part(all_, t, i)); }
+
+  // The initial values of a struct's fields depend on the struct that has it.
+  std::string name_of(const type& t) const {
+    const bool is_struct = t.what == schema::kind::structure;
+    const bool is_input = is_struct && role_ == role::message;
+    auto name = without_namespace(t.cpp_name);
+    std::ranges::replace_if(
+        name, [](char c) { return !absl::ascii_isalnum(c); }, '_');
+    auto identity = encode(std::tuple(t.cpp_name, is_input && style_.ignores_unknown_fields,
+                                      is_struct && !is_input && style_.has_times_as_text));
+    for (const auto& field : t.parts) append(identity, is_input ? field.initial : "");
+    return absl::StrCat(name, is_input ? "_input#" : "#",
+                        absl::Hex(hash_of(identity), absl::kZeroPad16));
+  }
+
+  bool is_closed() const { return role_ == role::message && !style_.ignores_unknown_fields; }
+
   // The bounds of 64 bits are left out, since many tools read them as doubles.
   static json of_integer(const type& t) {
     json made{{"type", "integer"}};
@@ -90,20 +99,35 @@ class json_describer {
     return {{"anyOf", json::array({std::move(named), std::move(made)})}};
   }
 
+  static json of_real(const type& t) {
+    constexpr double max_float = 3.4028235e38;  // as it is printed
+    json made{{"type", "number"}, {"format", text_of(t)}};
+    return t.size == 64 ? made
+                        : with(std::move(made), {{"minimum", -max_float}, {"maximum", max_float}});
+  }
+
   json of_time(const type& t) {
     const time_unit unit(all_, t);
     auto count = with(part(t, 0), {{"description", "in " + unit.name()}});
-    if (role_ == role::result) return count;
-    const json text{{"type", "string"}, {"format", unit.is_of_date() ? "date-time" : "duration"}};
+    json text{{"type", "string"}, {"format", unit.is_of_date() ? "date-time" : "duration"}};
+    if (role_ == role::result) {
+      if (!style_.has_times_as_text || !unit.text_of(0)) return count;
+      // That format allows neither a sign nor a fraction.
+      if (!unit.is_of_date())
+        text = {{"type", "string"}, {"pattern", "^-?PT[0-9.]+S$"}, {"description", "ISO 8601"}};
+      const integer_range range(type_of_part(all_, t, 0));
+      if (unit.text_of(range.min) && unit.text_of(range.max)) return text;
+    }
     return {{"anyOf", json::array({text, std::move(count)})}};
   }
 
   json of_object(const type& t) {
     json made{{"type", "object"}};
-    if (role_ == role::message) made["additionalProperties"] = false;
+    if (is_closed()) made["additionalProperties"] = false;
     for (size_t i = 0; i < t.parts.size(); ++i) {
+      if (t.parts[i].declared.is_removed) continue;
       auto& field = made["properties"][t.parts[i].name] = part(t, i);
-      if (role_ == role::result)
+      if (role_ == role::result || t.parts[i].declared.is_required)
         made["required"].push_back(t.parts[i].name);
       else if (!field.contains("$ref"))
         field["description"] =
@@ -121,8 +145,14 @@ class json_describer {
   // OpenAPI 3.0 has no type for each position.
   json of_tuple(const type& t) {
     json made{{"type", "array"}};
-    for (size_t i = 0; i < t.parts.size(); ++i) made["items"]["anyOf"].push_back(part(t, i));
-    if (role_ == role::message) made["maxItems"] = t.parts.size();
+    auto items = json::array();
+    for (size_t i = 0; i < t.parts.size(); ++i) {
+      if (auto item = part(t, i); std::count(items.begin(), items.end(), item) == 0)
+        items.push_back(std::move(item));
+      if (role_ == role::result || t.parts[i].declared.is_required) made["minItems"] = i + 1;
+    }
+    made["items"] = items.size() == 1 ? items.front() : json{{"anyOf", items}};
+    if (is_closed()) made["maxItems"] = t.parts.size();
     return made;
   }
 
@@ -150,32 +180,35 @@ class json_describer {
   }
 
   const schema& all_;
-  const std::string name_;
   const role role_;
+  const json_style style_;
   json& into_;
-  std::map<uint32_t, bool> is_recursive_;  // of the types that are being described
 };
 
 }  // namespace
 
 std::string json_schemas(const schema& message, const std::string& message_name,
-                         const schema& result, const std::string& result_name) {
+                         const schema& result, const std::string& result_name, json_style style) {
+  using role = json_describer::role;
   auto all = nlohmann::json::object();
-  json_describer(message, message_name, json_describer::role::message, all).add();
-  json_describer(result, result_name, json_describer::role::result, all).add();
+  all[message_name] = json_describer(message, role::message, style, all).describe(message.root());
+  all[result_name] = json_describer(result, role::result, style, all).refer_to(result.root());
   return all.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-std::string query_parameters(const schema& message, const std::string& message_name) {
+std::string query_parameters(const schema& message, json_style style) {
   if (form_of(message, message.root()) != json_form::object) return "";
   auto all = nlohmann::json::object();
-  json_describer(message, message_name, json_describer::role::message, all).add();
+  auto whole =
+      json_describer(message, json_describer::role::message, style, all).describe(message.root());
   auto parameters = nlohmann::json::array();
   for (const auto& field : message.root().parts) {
+    if (field.declared.is_removed) continue;
     nlohmann::json made{{"name", field.name}, {"in", "query"}};
+    if (field.declared.is_required) made["required"] = true;
     const bool is_json = query_form_of(message, message.types[field.type]) == query_form::json;
     auto& holder = is_json ? made["content"]["application/json"] : made;
-    holder["schema"] = all[message_name]["properties"][field.name];
+    holder["schema"] = whole["properties"][field.name];
     parameters.push_back(std::move(made));
   }
   return parameters.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -1,5 +1,6 @@
 #include "actors/replicated/json/json.h"
 
+#include <array>
 #include <chrono>
 #include <limits>
 #include <map>
@@ -52,6 +53,82 @@ template <class T>
 void expect_form(const T& value, const std::string& text) {
   EXPECT_EQ(text_or_error(to_json(type_of<T>(), encode(value))), text);
   EXPECT_EQ(read_as<T>(text), encode(value)) << text;
+}
+
+enum class pace : uint8_t { normal, express };
+std::map<std::string, pace> former_names(pace /*any*/) { return {{"fast", pace::express}}; }
+struct card {
+  static constexpr std::array former_names{"shop::credit_card"};
+};
+struct changed {
+  int32_t amount = 0;
+  pace speed = pace::normal;
+  std::variant<int, card> payment = {};
+  std::vector<changed> inner = {};
+  friend auto inspect(auto& f, changed& c) {
+    std::string note;
+    former_name(f, c.amount, "percent");
+    former_name(f, c.inner, "parts");
+    removed_field(f, note);
+    required_field(f, c.amount);
+    return TROUPE_FIELDS(f, c.amount, note, c.speed, c.payment, c.inner);
+  }
+};
+
+TEST(json_test, former_names_and_removed_fields_are_read) {
+  EXPECT_EQ(
+      read_as<changed>(R"({"percent":3,"note":"","speed":"fast","payment":{"credit_card":{}}})"),
+      encode(changed{3, pace::express, card{}}));
+  EXPECT_EQ(text_or_error(from_query(type_of<changed>(), {{"percent", "3"}})), encode(changed{3}));
+  EXPECT_EQ(read_as<changed>(R"({"percent":3,"amount":3})"), encode(changed{3}));
+  EXPECT_EQ(read_as<changed>(R"({"percent":3,"amount":4})"),
+            "percent: it is the same field as amount, and has another value");
+}
+
+TEST(json_test, a_result_has_a_field_under_all_its_names_and_an_export_under_one) {
+  const auto text = [](const changed& value, bool is_result) {
+    return to_json(type_of<changed>(), encode(value), {.writes_former_names = is_result}).value();
+  };
+  EXPECT_EQ(text({3}, false), R"({"amount":3,"speed":"normal","payment":{"0":0},"inner":[]})");
+  EXPECT_EQ(text({3}, true),
+            R"({"amount":3,"percent":3,"speed":"normal","payment":{"0":0},"inner":[],"parts":[]})");
+  changed deep;
+  for (int depth = 0; depth < 40; ++depth) deep = {.inner = {deep}};
+  EXPECT_LT(text(deep, true).size(), 20 * text(deep, false).size());
+}
+
+TEST(json_test, a_request_needs_a_required_field_and_an_import_does_not) {
+  EXPECT_EQ(read_as<changed>(R"({"amount":0,"inner":[{}]})"), "inner[0].amount: it is required");
+  EXPECT_EQ(from_parsed_json(type_of<changed>(), nlohmann::json::object()).value(),
+            encode(changed{}));
+}
+
+TEST(json_test, unknown_fields_are_ignored_on_request_at_any_depth) {
+  const json_style lenient{.ignores_unknown_fields = true};
+  EXPECT_EQ(
+      text_or_error(from_json(type_of<basket>(), R"({"id":1,"items":[{"sku":[2]}]})", lenient)),
+      encode(basket{{item()}, {}}));
+  EXPECT_TRUE(from_json(type_of<google::protobuf::Field>(), R"({"sku":2})", lenient).ok());
+}
+
+template <class Time>
+void expect_text(Time value, const std::string& text) {
+  EXPECT_EQ(text_or_error(to_json(type_of<Time>(), encode(value), {.has_times_as_text = true})),
+            text);
+  EXPECT_EQ(read_as<Time>(text), encode(value)) << text;
+}
+
+TEST(json_test, a_time_is_written_as_text_on_request_if_that_is_exact) {
+  namespace chrono = std::chrono;
+  using date = chrono::sys_time<chrono::milliseconds>;
+  expect_text(date(chrono::milliseconds(1'896'091'200'250)), R"("2030-01-31T12:00:00.25Z")");
+  expect_text(date(chrono::milliseconds(-1)), R"("1969-12-31T23:59:59.999Z")");
+  expect_text(date::max(), std::to_string(INT64_MAX));
+  expect_text(chrono::hours(25), R"("PT90000S")");
+  expect_text(chrono::microseconds(-1'000'010), R"("-PT1.00001S")");
+  expect_text(chrono::seconds(), R"("PT0S")");
+  expect_text(chrono::seconds::min(), R"("-PT9223372036854775808S")");
+  expect_text(chrono::duration<int, std::ratio<1, 3>>(1), "1");
 }
 
 TEST(json_test, numbers_are_exact) {
@@ -140,9 +217,11 @@ TEST(json_test, a_duration_may_be_one_of_iso_8601_and_is_never_rounded) {
                                                                   {"PT-1M-0.5S", -60'500},
                                                                   {"250", 250}})
     EXPECT_EQ(read_as<milliseconds>(json_of_text(text)), encode(count)) << text;
-  for (const auto* text : {"P", "PT", "P1DT", "P1M", "P1Y", "PT1S1M", "PTS", "PT1", "PT0.5S", "1s",
-                           "PT1.2.3S", "P999999999999999999999W"})
+  for (const auto* text :
+       {"P", "PT", "P1DT", "P1M", "P1Y", "PT1S1M", "PTS", "PT1", "PT0.5S", "1s", "PT1.2.3S"})
     EXPECT_THAT(read_as<seconds>(json_of_text(text)), HasSubstr("a duration such as")) << text;
+  EXPECT_EQ(read_as<seconds>(R"("P999999999999999999999W")"),
+            "it is beyond the range of the field");
 }
 
 TEST(json_test, a_timestamp_in_another_unit_is_refused_but_not_in_an_export) {

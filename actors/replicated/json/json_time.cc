@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "actors/replicated/json/json_form.h"
@@ -75,6 +76,26 @@ wide_integer rounded_down(wide_integer n, wide_integer step) {
   return n - (n % step + step) % step;
 }
 
+std::optional<std::string> text_of_date(wide_integer nanoseconds) {
+  constexpr int64_t year_0 = -62'167'219'200, year_10000 = 253'402'300'800;
+  const auto whole = rounded_down(nanoseconds, nanoseconds_per_second);
+  const auto seconds = whole / nanoseconds_per_second;
+  if (seconds < year_0 || seconds >= year_10000) return std::nullopt;
+  const auto time = absl::FromUnixSeconds(static_cast<int64_t>(seconds)) +
+                    absl::Nanoseconds(static_cast<int64_t>(nanoseconds - whole));
+  return absl::FormatTime("%E4Y-%m-%dT%H:%M:%E*SZ", time, absl::UTCTimeZone());
+}
+
+// Only in seconds, since some languages take a day for one of the calendar.
+std::optional<std::string> text_of_duration(wide_integer nanoseconds) {
+  const auto length = nanoseconds < 0 ? -nanoseconds : nanoseconds;
+  if (length / nanoseconds_per_second > UINT64_MAX) return std::nullopt;
+  auto fraction = absl::StrFormat(".%09d", static_cast<int64_t>(length % nanoseconds_per_second));
+  fraction.erase(fraction.find_last_not_of(".0") + 1);
+  return absl::StrCat(nanoseconds < 0 ? "-PT" : "PT",
+                      static_cast<uint64_t>(length / nanoseconds_per_second), fraction, "S");
+}
+
 }  // namespace
 
 // The detail is such as "time point in 1/1000 s".
@@ -108,12 +129,22 @@ nlohmann::json time_unit::count_of(const std::string& text) const {
   const auto common = std::gcd(denominator_, nanoseconds_per_second);
   const auto factor = denominator_ / common;
   const auto divisor = wide_integer{numerator_} * (nanoseconds_per_second / common);
-  const auto roughly = static_cast<double>(*nanoseconds) * static_cast<double>(factor);
-  if (is_real_) return roughly / static_cast<double>(divisor);
-  if (std::abs(roughly) > 1e37) return nullptr;  // it would overflow
-  auto scaled = *nanoseconds * factor;
+  const auto real = static_cast<double>(static_cast<long double>(*nanoseconds) * factor /
+                                        static_cast<long double>(divisor));
+  // An integer field refuses a real count as beyond its range.
+  if (is_real_ || real > static_cast<double>(UINT64_MAX) || real < static_cast<double>(INT64_MIN))
+    return real;
+  wide_integer scaled = 0;
+  if (__builtin_mul_overflow(*nanoseconds, wide_integer{factor}, &scaled)) return real;
   if (is_of_date_ && denominator_ > 1) scaled = rounded_down(scaled, divisor);
   return scaled % divisor == 0 ? json_of_whole_number(scaled / divisor) : nullptr;
+}
+
+std::optional<std::string> time_unit::text_of(wide_integer count) const {
+  if (is_real_ || nanoseconds_per_second % denominator_ != 0 || numerator_ > INT32_MAX)
+    return std::nullopt;
+  const auto nanoseconds = count * numerator_ * (nanoseconds_per_second / denominator_);
+  return is_of_date_ ? text_of_date(nanoseconds) : text_of_duration(nanoseconds);
 }
 
 // The years are fixed, so that all hosts judge a request alike, on any day.

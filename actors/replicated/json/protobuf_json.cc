@@ -54,10 +54,12 @@ const pb::Descriptor* find_protobuf(const std::string& name) {
   return name.empty() ? nullptr : pb::DescriptorPool::generated_pool()->FindMessageTypeByName(name);
 }
 
-absl::StatusOr<std::string> protobuf_from_json(const pb::Descriptor& type,
-                                               const std::string& text) {
+absl::StatusOr<std::string> protobuf_from_json(const pb::Descriptor& type, const std::string& text,
+                                               bool ignores_unknown_fields) {
   const auto message = new_protobuf(type);
-  const auto parsed = pb::util::JsonStringToMessage(text, message.get());
+  pb::util::JsonParseOptions options;
+  options.ignore_unknown_fields = ignores_unknown_fields;
+  const auto parsed = pb::util::JsonStringToMessage(text, message.get(), options);
   if (!parsed.ok()) return protobuf_error(parsed);
   return message->SerializePartialAsString();
 }

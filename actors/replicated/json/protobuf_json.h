@@ -14,7 +14,8 @@ namespace troupe::codec {
 const google::protobuf::Descriptor* find_protobuf(const std::string& name);
 
 absl::StatusOr<std::string> protobuf_from_json(const google::protobuf::Descriptor& type,
-                                               const std::string& text);
+                                               const std::string& text,
+                                               bool ignores_unknown_fields);
 absl::StatusOr<std::string> protobuf_to_json(const google::protobuf::Descriptor& type,
                                              const std::string& bytes);
 // Adds the OpenAPI schemas of the type and its parts to `all`, and returns a reference to it.

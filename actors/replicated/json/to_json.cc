@@ -25,11 +25,15 @@ std::string json_of_real(auto value) {
   return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr};
 }
 
+wide_integer integer_of(const schema::type& t, uint64_t bits) {
+  if (t.what != schema::kind::signed_number) return bits;
+  return static_cast<int64_t>(bits >> 1 ^ -(bits & 1));
+}
+
 std::string json_of_integer(const schema::type& t, uint64_t bits) {
-  const bool is_signed = t.what == schema::kind::signed_number;
-  const auto n = static_cast<int64_t>(is_signed ? bits >> 1 ^ -(bits & 1) : bits);
+  const auto n = static_cast<int64_t>(integer_of(t, bits));
   if (t.names.contains(n)) return json_of_text(t.names.at(n));
-  return is_signed ? std::to_string(n) : std::to_string(bits);
+  return t.what == schema::kind::signed_number ? std::to_string(n) : std::to_string(bits);
 }
 
 // Each function takes one value from the bytes, and returns its text. That keeps the order of
@@ -38,7 +42,8 @@ class json_writer {
  public:
   using type = schema::type;
 
-  json_writer(const schema& all, std::string_view bytes) : all_(all), rest_(bytes) {}
+  json_writer(const schema& all, std::string_view bytes, json_style style)
+      : all_(all), style_(style), rest_(bytes) {}
 
   absl::StatusOr<std::string> write() && {
     auto text = take(all_.root());
@@ -57,7 +62,7 @@ class json_writer {
   }
 
   std::string take(const type& t) {
-    switch (const auto form = forms_.of(t)) {
+    switch (forms_.of(t)) {
       case json_form::boolean:
         return number() != 0 ? "true" : "false";
       case json_form::integer:
@@ -73,10 +78,11 @@ class json_writer {
         return text.value_or("");
       }
       case json_form::time:
-        return take_part(t, 0);
+        return take_time(t);
       case json_form::object:
+        return take_object(t);
       case json_form::tuple:
-        return take_fields(t, form == json_form::object);
+        return take_tuple(t);
       case json_form::optional:
         return number() != 0 ? take_part(t, 1) : "null";
       case json_form::variant:
@@ -93,14 +99,47 @@ class json_writer {
     return "[" + text + "]";
   }
 
-  std::string take_fields(const type& t, bool has_names) {
-    std::string text = has_names ? "{" : "[";
+  std::string take_time(const type& t) {
+    auto bytes = rest_;
+    auto count = take_part(t, 0);
+    if (!style_.has_times_as_text) return count;
+    const auto n = integer_of(type_of_part(all_, t, 0), take_number(bytes).value_or(0));
+    const auto text = time_unit(all_, t).text_of(n);
+    return text ? json_of_text(*text) : count;
+  }
+
+  std::string take_field(const type& t, size_t i) {
+    if (depth_ == 0 && rest_.empty()) rest_ = t.parts[i].initial;
+    return take_part(t, i);
+  }
+
+  std::string take_tuple(const type& t) {
+    std::string text;
+    for (size_t i = 0; i < t.parts.size(); ++i)
+      absl::StrAppend(&text, i == 0 ? "" : ",", take_field(t, i));
+    return "[" + text + "]";
+  }
+
+  std::string take_object(const type& t) {
+    // Each former name copies its value, so the text of a recursive type would grow exponentially.
+    constexpr size_t max_copies = 16;
+    std::string text;
+    const auto outer_copies = copies_;
     for (size_t i = 0; i < t.parts.size(); ++i) {
-      if (depth_ == 0 && rest_.empty()) rest_ = t.parts[i].initial;
-      absl::StrAppend(&text, i == 0 ? "" : ",",
-                      has_names ? json_of_text(t.parts[i].name) + ":" : "", take_part(t, i));
+      const auto& field = t.parts[i];
+      const auto& former_names = field.declared.former_names;
+      const bool repeats =
+          style_.writes_former_names && copies_ * (1 + former_names.size()) <= max_copies;
+      if (repeats) copies_ *= 1 + former_names.size();
+      const auto value = take_field(t, i);
+      copies_ = outer_copies;
+      if (field.declared.is_removed) continue;
+      absl::StrAppend(&text, text.empty() ? "" : ",", json_of_text(field.name), ":", value);
+      for (const auto& name : former_names)
+        if (repeats && name != field.name && field_named(t, name) == &field)
+          absl::StrAppend(&text, ",", json_of_text(name), ":", value);
     }
-    return text + (has_names ? "}" : "]");
+    return "{" + text + "}";
   }
 
   std::string take_variant(const type& t, uint64_t index) {
@@ -151,16 +190,18 @@ class json_writer {
   }
 
   const schema& all_;
+  const json_style style_;
   form_cache forms_{all_};
   std::string_view rest_;
   int depth_ = 0;
+  size_t copies_ = 1;  // how often the current value will stand in the whole text
   absl::Status status_;
 };
 
 }  // namespace
 
-absl::StatusOr<std::string> to_json(const schema& type, std::string_view bytes) {
-  return json_writer(type, bytes).write();
+absl::StatusOr<std::string> to_json(const schema& type, std::string_view bytes, json_style style) {
+  return json_writer(type, bytes, style).write();
 }
 
 std::string json_of_text(const std::string& bytes) {

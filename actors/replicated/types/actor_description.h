@@ -59,6 +59,7 @@ struct actor_description {
   std::map<type_hash, call> calls = {};
   // For each type of response: makes the entry of the same response with a lost result.
   std::map<type_hash, std::optional<std::string> (*)(std::string_view body)> lose_result = {};
+  std::set<type_hash> unhandled_responses = {};  // of a shard: no entity has a handler for these
 
   // Makes the message for a client, which is empty if the entry cannot be read. The pointer is null
   // if the struct declares no `notices`.
@@ -73,8 +74,8 @@ struct actor_description {
 
   struct public_message {
     type_hash id = 0;
-    std::string type, name;  // the log names of the struct or entity, and of the message
     machine_version since;
+    const codec::schema *message = nullptr, *result = nullptr;  // with their C++ names
   };
   std::vector<public_message> public_messages = {};
   std::chrono::milliseconds idempotency_window = {};

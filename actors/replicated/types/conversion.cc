@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <map>
 #include <set>
 #include <utility>
@@ -28,13 +29,14 @@ class walk {
  protected:
   const schema::type& written(uint32_t index) const { return written_.types[index]; }
   const schema::type& wanted(uint32_t index) const { return wanted_.types[index]; }
+  const schema& all_written() const { return written_; }
   purpose use() const { return use_; }
   // Whether the fields that `to` has beyond the written ones are added to the bytes.
   bool fills_fields(const schema::type& to, int depth) const {
     return to.what == kind::structure && (depth > 0 || use_ == purpose::logged);
   }
   bool checks_protobuf(const schema::type& from, const schema::type& to) const {
-    if (to.message.empty() || use_ == purpose::reply) return false;
+    if (to.message.empty() || use_ >= purpose::reply) return false;
     return use_ == purpose::logged || (!from.message.empty() && from.message != to.message);
   }
   bool fail_unless_empty(std::string why) { return why.empty() || fail(std::move(why)); }
@@ -58,12 +60,18 @@ class walk {
   std::string why_;
 };
 
+// What the wanted type must be able to read.
+enum class demand {
+  some_values,  // it may be an older version
+  all_numbers,
+  all_values,  // so it has every field, alternative and enumerator too
+};
+
 // Decides from the types alone whether the wanted one can mean what the written one meant.
 class comparison : public walk {
  public:
-  // With `needs_all`, the wanted type must have every field, alternative and enumerator.
-  comparison(const schema& from, const schema& to, purpose use, bool needs_all = false)
-      : walk(from, to, use), needs_all_(needs_all) {}
+  comparison(const schema& from, const schema& to, purpose use, demand least = demand::some_values)
+      : walk(from, to, use), demand_(least) {}
 
   bool keeps_bytes() const { return keeps_bytes_; }
   // The pairs of a written and a wanted type that were compared, but for the outermost one.
@@ -78,29 +86,46 @@ class comparison : public walk {
     // reader fill in appended fields, so a nested use of the same struct needs its own check.
     if (depth > 0 && !seen_.emplace(from_index, to_index).second) return true;
     const auto &from = written(from_index), &to = wanted(to_index);
-    if (!fits(from, to))
-      return fail(absl::StrCat("written as ", text_of(from), ", read as ", text_of(to)));
-    keeps_bytes_ &= from.what == to.what && (from.what != kind::real || from.size == to.size);
+    const bool is_narrower = is_wider(to, from);
+    if (!fits(from, to) && !(is_narrower && demand_ == demand::some_values))
+      return fail(difference_of(from, to));
+    keeps_bytes_ &= from.what == to.what && !is_narrower;
+    keeps_bytes_ &= from.what != kind::real || from.size == to.size;
     const auto shared = std::min(from.parts.size(), to.parts.size());
     for (size_t i = 0; i < shared; ++i)
-      if (!compare(from.parts[i].type, to.parts[i].type, depth + 1)) return fail_in(to, i);
+      if (!compare_part(from.parts[i], to.parts[i], depth)) return fail_in(to, i);
     if (from.parts.size() > shared) keeps_bytes_ = false;
     if (to.parts.size() > shared && fills_fields(to, depth)) keeps_bytes_ = false;
     if (to.parts.size() > shared && to.what == kind::structure)
       appended_.emplace_back(to_index, shared);
     if (!compare_names(from, to) || !compare_ranks(from, to) || !compare_direction(from, to))
       return false;
-    if (needs_all_ && from.parts.size() > shared)
+    if (needs_all() && from.parts.size() > shared)
       return fail(label_of(from, shared) + " is missing");
     return compare_enumerators(from, to) && compare_protobuf(from, to);
   }
 
  private:
+  bool needs_all() const { return demand_ == demand::all_values; }
+  static std::string difference_of(const schema::type& from, const schema::type& to) {
+    return absl::StrCat("written as ", text_of(from), ", read as ", text_of(to));
+  }
+  static bool is_wider(const schema::type& from, const schema::type& to) {
+    return from.what < kind::text && from.size < to.size && fits(from, to);
+  }
   static bool fits(const schema::type& from, const schema::type& to) {
     if (from.what == kind::unsigned_number && to.what == kind::signed_number)
       return from.size < to.size;
     if (from.what != to.what || from.detail != to.detail) return false;
     return from.what == kind::array ? from.size == to.size : from.size <= to.size;
+  }
+
+  bool compare_part(const schema::part& from, const schema::part& to, int depth) {
+    const auto outer = demand_;
+    if (to.declared.is_dropped) demand_ = demand::some_values;
+    const bool is_fine = compare(from.type, to.type, depth + 1);
+    demand_ = outer;
+    return is_fine;
   }
 
   // A field may be renamed, but a name that both versions have must keep its position.
@@ -132,14 +157,16 @@ class comparison : public walk {
     return true;
   }
 
-  // An older version of a type may have fewer fields, and a newer one wider fields. If the wanted
-  // type has both, a field was removed and the next ones have moved up, so it is refused.
+  // An older version of a type may have fewer fields, and a newer one wider fields. If one type has
+  // both, a field was removed or inserted and the next ones have moved, so it is refused.
   bool compare_direction(const schema::type& from, const schema::type& to) {
-    for (size_t i = 0; from.parts.size() > to.parts.size() && i < to.parts.size(); ++i) {
+    for (size_t i = 0; i < std::min(from.parts.size(), to.parts.size()); ++i) {
       const auto &before = written(from.parts[i].type), &now = wanted(to.parts[i].type);
-      if (before.what != now.what || before.size != now.size)
-        return fail(absl::StrCat(label_of(to, i), ": written as ", text_of(before), ", read as ",
-                                 text_of(now), ", and a field is missing"));
+      if (from.parts.size() > to.parts.size() && is_wider(before, now))
+        return fail(absl::StrCat(label_of(to, i), ": ", difference_of(before, now),
+                                 ", and a field is missing"));
+      if (from.parts.size() < to.parts.size() && is_wider(now, before))
+        return fail(absl::StrCat(label_of(to, i), ": ", difference_of(before, now)));
     }
     return true;
   }
@@ -148,20 +175,37 @@ class comparison : public walk {
     auto missing = why_missing(from.names, to.names);
     keeps_bytes_ &= missing.empty();
     return fail_unless_empty(why_renumbered(from.names, to.names)) &&
-           (!needs_all_ || fail_unless_empty(std::move(missing)));
+           (!needs_all() || fail_unless_empty(std::move(missing)));
   }
 
   bool compare_protobuf(const schema::type& from, const schema::type& to) {
     keeps_bytes_ &= !checks_protobuf(from, to);
     return to.message.empty() ||
-           fail_unless_empty(why_different(from.message, to.message, needs_all_));
+           fail_unless_empty(why_different(from.message, to.message, needs_all()));
   }
 
-  const bool needs_all_;
+  demand demand_;
   std::vector<std::pair<uint32_t, size_t>> appended_;
   std::set<std::pair<uint32_t, uint32_t>> seen_;
   bool keeps_bytes_ = true;
 };
+
+// The encoding of the same number in another type; nullopt if that type does not have it.
+std::optional<uint64_t> number_as(const schema::type& to, const schema::type& from, uint64_t n) {
+  if (from.what == kind::real && from.size < to.size)
+    return std::bit_cast<uint64_t>(double{std::bit_cast<float>(static_cast<uint32_t>(n))});
+  if (from.what == kind::real && from.size > to.size) {
+    const auto wide = std::bit_cast<double>(n);
+    const auto narrow = static_cast<float>(wide);
+    if (narrow != wide && !std::isnan(wide)) return std::nullopt;
+    return std::bit_cast<uint32_t>(narrow);
+  }
+  // A signed number encodes n >= 0 as 2n, and a negative one as an odd number.
+  if (from.what == kind::unsigned_number && to.what == kind::signed_number) return 2 * n;
+  if (from.what != to.what && n % 2 != 0) return std::nullopt;
+  if (from.what != to.what) n /= 2;
+  return n <= UINT64_MAX >> (64 - to.size) ? std::optional(n) : std::nullopt;
+}
 
 // Converts one value. The types have passed the comparison.
 class converter : public walk {
@@ -199,10 +243,9 @@ class converter : public walk {
 
   bool convert_number(const schema::type& from, const schema::type& to, uint64_t n) {
     if (n > UINT64_MAX >> (64 - from.size)) return does_not_fit();
-    if (from.what == kind::real && from.size < to.size)
-      n = std::bit_cast<uint64_t>(double{std::bit_cast<float>(static_cast<uint32_t>(n))});
-    // The kinds differ only if an unsigned number becomes a signed one, which encodes n >= 0 as 2n.
-    append_number(out_, from.what == to.what ? n : 2 * n);
+    const auto converted = number_as(to, from, n);
+    if (!converted) return fail("its value does not fit the reader's " + text_of(to));
+    append_number(out_, *converted);
     // An odd encoding is a negative number. Those have no enumerator names to check.
     const bool is_signed = from.what == kind::signed_number;
     if (is_signed && n % 2 != 0) return true;
@@ -236,6 +279,8 @@ class converter : public walk {
         if (!convert(field.type, to.parts[i].type, depth + 1)) return fail_in(to, i);
       } else if (rest_.starts_with(field.initial)) {
         rest_.remove_prefix(field.initial.size());
+      } else if (use() == purpose::public_reply) {
+        if (!skip(field.type, depth + 1)) return does_not_fit();
       } else {
         return fail(absl::StrCat(label_of(from, i), " is used, and the reader does not have it"));
       }
@@ -243,6 +288,13 @@ class converter : public walk {
     for (size_t i = shared; fills_fields(to, depth) && i < to.parts.size(); ++i)
       out_ += to.parts[i].initial;
     return true;
+  }
+
+  bool skip(uint32_t index, int depth) {
+    converter unchanged(all_written(), all_written(), use(), rest_);
+    const bool fits = unchanged.convert(index, index, depth);
+    rest_ = unchanged.rest_;
+    return fits;
   }
 
   std::string_view rest_;
@@ -256,6 +308,15 @@ absl::Status type_error(const std::string& name, const std::string& why) {
 absl::StatusOr<schema> parse_schema(std::string_view bytes, const std::string& name) {
   if (auto parsed = schema::parse(bytes)) return *std::move(parsed);
   return type_error(name, "its description is invalid");
+}
+
+absl::Status check_demand(demand least, std::string_view written, std::string_view wanted,
+                          const std::string& name) {
+  if (written == wanted) return absl::OkStatus();
+  TROUPE_TRY_LET(const auto from, parse_schema(written, name));
+  TROUPE_TRY_LET(const auto to, parse_schema(wanted, name));
+  comparison both(from, to, purpose::stored, least);
+  return both.compare(0, 0, 0) ? absl::OkStatus() : type_error(name, both.why());
 }
 
 }  // namespace
@@ -274,13 +335,14 @@ absl::StatusOr<conversion> conversion::between(std::string_view written, std::st
   return c;
 }
 
+absl::Status conversion::check_not_narrower(std::string_view written, std::string_view wanted,
+                                            const std::string& name) {
+  return check_demand(demand::all_numbers, written, wanted, name);
+}
+
 absl::Status conversion::check_covers(std::string_view written, std::string_view wanted,
                                       const std::string& name) {
-  if (written == wanted) return absl::OkStatus();
-  TROUPE_TRY_LET(const auto from, parse_schema(written, name));
-  TROUPE_TRY_LET(const auto to, parse_schema(wanted, name));
-  comparison both(from, to, purpose::stored, /*needs_all=*/true);
-  return both.compare(0, 0, 0) ? absl::OkStatus() : type_error(name, both.why());
+  return check_demand(demand::all_values, written, wanted, name);
 }
 
 // Initial values are compared as bytes, and only where both types encode them alike. Otherwise

@@ -19,11 +19,15 @@ class conversion {
     // so that no reader's own initial value or Protobuf field can change its meaning.
     logged,
     reply,  // for a result or notice, in which Protobuf may ignore the fields that the reader lacks
+    public_reply,  // for an HTTP caller, whose results may gain fields of any struct
   };
 
   // `written` and `wanted` are schema::bytes. `name` is that of the type, and begins each error.
   static absl::StatusOr<conversion> between(std::string_view written, std::string_view wanted,
                                             std::string name, purpose use = purpose::stored);
+  // As between(), which takes a narrower number for an older version of the type. This refuses it.
+  static absl::Status check_not_narrower(std::string_view written, std::string_view wanted,
+                                         const std::string& name);
   // Checks that `wanted` can read every value of `written`.
   static absl::Status check_covers(std::string_view written, std::string_view wanted,
                                    const std::string& name);
@@ -34,7 +38,8 @@ class conversion {
 
   // Whether the wanted type reads all written values as they are, with no conversion.
   bool keeps_bytes() const { return keeps_bytes_; }
-  // Converts one value. Fails if the value uses a field or alternative that the wanted type lacks.
+  // Converts one value. Fails if the value uses a field or alternative that the wanted type lacks,
+  // or has a number that does not fit.
   // Only `logged` adds the fields that were appended to the outermost struct. Otherwise the reader
   // fills them in.
   absl::StatusOr<std::string> operator()(std::string_view bytes) const;

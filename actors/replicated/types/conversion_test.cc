@@ -55,10 +55,35 @@ TEST(conversion_test, numbers_may_be_widened) {
   EXPECT_EQ(read_as<double>(0.5F).value(), 0.5);
 }
 
+TEST(conversion_test, an_older_type_reads_a_wider_number_while_its_value_fits) {
+  EXPECT_EQ(read_as<int32_t>(int64_t{INT32_MIN}).value(), INT32_MIN);
+  EXPECT_EQ(read_as<uint32_t>(int64_t{UINT32_MAX}).value(), UINT32_MAX);
+  EXPECT_EQ(read_as<float>(0.5).value(), 0.5F);
+  EXPECT_EQ(refusal<order<line<int32_t>>>(order<line<int64_t>>{{{"tea", INT32_MAX + 1L}}}),
+            "order: field 1 (lines): field 2 (count): its value does not fit the reader's int32");
+  EXPECT_NE(refusal<int32_t>(INT32_MIN - 1L), "");
+  EXPECT_NE(refusal<uint32_t>(int64_t{-1}), "");
+  EXPECT_NE(refusal<uint32_t>(UINT32_MAX + 1L), "");
+  EXPECT_NE(refusal<float>(0.1), "");
+  EXPECT_EQ(refusal<line_with_price>(line<int64_t>()),
+            "order: field 2 (count): written as int64, read as int32")
+      << "no older version has more fields";
+}
+
+TEST(conversion_test, only_an_http_caller_gets_a_result_without_the_fields_that_its_host_lacks) {
+  const auto convert = [](conversion::purpose use) {
+    return conversion::between(description_of<order<line_with_price>>().schema,
+                               description_of<order<line<int32_t>>>().schema, "order", use)
+        .value()(encode(order<line_with_price>{{{"tea", 2, 500}}, 7}));
+  };
+  EXPECT_EQ(convert(conversion::purpose::public_reply).value(),
+            encode(order<line<int32_t>>{{{"tea", 2}}, 7}));
+  EXPECT_FALSE(convert(conversion::purpose::reply).ok());
+}
+
 TEST(conversion_test, a_refusal_names_the_type_and_the_path_of_the_field) {
   EXPECT_EQ(refusal<order<line<uint32_t>>>(order<line<int32_t>>()),
             "order: field 1 (lines): field 2 (count): written as int32, read as uint32");
-  EXPECT_EQ(refusal<int32_t>(int64_t{1}), "order: written as int64, read as int32");
   EXPECT_EQ(refusal<int32_t>(uint32_t{1}), "order: written as uint32, read as int32");
   EXPECT_NE(refusal<std::chrono::seconds>(std::chrono::milliseconds(1)), "");
 }
@@ -148,6 +173,7 @@ TEST(conversion_test, a_type_covers_another_only_with_all_its_fields_and_enumera
   EXPECT_EQ((why_not_covered<order<line_with_price>, order<line<int32_t>>>()), "");
   EXPECT_EQ((why_not_covered<order<line<int32_t>>, order<line_with_price>>()),
             "order: field 1 (lines): field 3 (price) is missing");
+  EXPECT_EQ((why_not_covered<int32_t, int64_t>()), "order: written as int64, read as int32");
   EXPECT_EQ((why_not_covered<stage, appended_stage>()), "order: cancelled is missing");
 }
 

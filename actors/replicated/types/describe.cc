@@ -24,7 +24,7 @@ namespace codec {
 const description& describer::describe(void (*add_root)(describer& d)) {
   describer d;
   add_root(d);
-  auto* made = new description{d.schema_.bytes(), {}};
+  auto* made = new description{d.schema_.bytes(), {}, d.schema_};
   for (const auto& field : d.schema_.root().parts) made->initial_fields.push_back(field.initial);
   return *made;
 }
@@ -57,23 +57,37 @@ void describer::name_next_fields(std::string_view expressions) {
   if (expressions.empty()) open_.back().names.clear();
 }
 
+declaration& describer::declaration_of(const void* field) { return open_.back().declared[field]; }
+
 uint32_t describer::add_type(kind what, uint64_t size, std::string_view detail) {
   schema_.types.push_back({what, size, std::string(detail)});
   return static_cast<uint32_t>(schema_.types.size() - 1);
 }
 
-uint32_t describer::add_part(uint32_t to, uint32_t type, const std::type_info* named_by) {
-  schema_.types[to].parts.push_back({type, 0, named_by != nullptr ? name_of_type(*named_by) : ""});
+uint32_t describer::add_part(uint32_t to, uint32_t type) {
+  schema_.types[to].parts.push_back({type});
   return to;
 }
 
-uint32_t describer::name_values(uint32_t of, enumerators names) {
-  schema_.types[of].names = std::move(names);
+void describer::add_alternative(uint32_t to, uint32_t type, const std::type_info* named_by,
+                                std::vector<std::string> (*former_names)()) {
+  schema_.types[to].parts.push_back({.type = type,
+                                     .name = named_by != nullptr ? name_of_type(*named_by) : "",
+                                     .declared = {former_names()}});
+}
+
+uint32_t describer::name_values(uint32_t of, const std::type_info& type, enumerators names,
+                                std::map<std::string, int64_t> former_names) {
+  auto& described = schema_.types[of];
+  described.names = std::move(names);
+  described.former_names = std::move(former_names);
+  described.cpp_name = name_of_type(type);
   return of;
 }
 
-void describer::begin_struct(const void* address, size_t size) {
-  open_.push_back({add_type(kind::structure), address, size});
+void describer::begin_struct(const void* address, size_t size, const std::type_info* type) {
+  open_.push_back({add_type(kind::structure), address, size, type});
+  if (type != nullptr) schema_.types.back().cpp_name = name_of_type(*type);
 }
 
 void describer::add_to_struct(uint32_t type, std::string_view name, const void* at,
@@ -85,6 +99,7 @@ void describer::add_to_struct(uint32_t type, std::string_view name, const void* 
     field.name = std::move(open.names.back());
     open.names.pop_back();
   }
+  if (auto declared = open.declared.extract(at)) field.declared = std::move(declared.mapped());
   schema_.types[open.index].parts.push_back(std::move(field));
   const auto offset = std::bit_cast<uintptr_t>(at) - std::bit_cast<uintptr_t>(open.begin);
   open.offsets.push_back(offset < open.size ? offset : SIZE_MAX);
@@ -95,6 +110,9 @@ void describer::add_to_struct(uint32_t type, std::string_view name, const void* 
 uint32_t describer::end_struct() {
   const auto done = std::move(open_.back());
   open_.pop_back();
+  if (!done.declared.empty())
+    mistakes::log("`inspect` declares something about a variable that is none of its next fields",
+                  {done.type});
   auto& fields = schema_.types[done.index].parts;
   for (size_t i = 0; i < fields.size(); ++i) {
     const auto is_before = [own = done.offsets[i]](size_t other) { return other < own; };

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "codec.h"
+#include "declarations.h"
 #include "field_names.h"
 #include "inspect_check.h"
 #include "schema.h"
@@ -26,6 +27,7 @@ namespace troupe::codec {
 struct description {
   std::string schema;                       // schema::bytes
   std::vector<std::string> initial_fields;  // the bytes that the reader uses for missing fields
+  codec::schema with_cpp_names;
 };
 
 class describer : public object_style<describer, false> {
@@ -44,6 +46,8 @@ class describer : public object_style<describer, false> {
   // Takes the names of the next fields from the arguments of TROUPE_FIELDS, such as "d.name,
   // d.cents".
   void name_next_fields(std::string_view expressions);
+  // Of the field at this address, which the struct has yet to show.
+  declaration& declaration_of(const void* field);
 
  private:
   using kind = schema::kind;
@@ -62,17 +66,22 @@ class describer : public object_style<describer, false> {
     uint32_t index = 0;
     const void* begin = nullptr;
     size_t size = 0;
-    std::vector<size_t> offsets = {};     // of the fields so far; SIZE_MAX if outside the struct
-    std::vector<std::string> names = {};  // of the next fields, the last one first
+    const std::type_info* type = nullptr;  // null for a tuple
+    std::vector<size_t> offsets = {};      // of the fields so far; SIZE_MAX if outside the struct
+    std::vector<std::string> names = {};   // of the next fields, the last one first
+    std::map<const void*, declaration> declared = {};
   };
 
   // Programs compile the templates below for each type, so these take plain values and do the rest.
   static const description& describe(void (*add_root)(describer& d));
   uint32_t add_once(const std::type_info& type, void (*add_value)(describer& d));
   uint32_t add_type(kind what, uint64_t size = 0, std::string_view detail = {});
-  uint32_t add_part(uint32_t to, uint32_t type, const std::type_info* named_by = nullptr);
-  uint32_t name_values(uint32_t of, enumerators names);
-  void begin_struct(const void* address, size_t size);
+  uint32_t add_part(uint32_t to, uint32_t type);
+  void add_alternative(uint32_t to, uint32_t type, const std::type_info* named_by,
+                       std::vector<std::string> (*former_names)());
+  uint32_t name_values(uint32_t of, const std::type_info& type, enumerators names,
+                       std::map<std::string, int64_t> former_names);
+  void begin_struct(const void* address, size_t size, const std::type_info* type);
   void add_to_struct(uint32_t type, std::string_view name, const void* at,
                      void (*append_initial)(std::string& out, const void* at));
   uint32_t end_struct();
@@ -105,7 +114,8 @@ class describer : public object_style<describer, false> {
   template <class T>
   [[gnu::cold, gnu::noinline]] uint32_t add(const T& x) {
     if constexpr (std::is_enum_v<T>)
-      return name_values(add(std::underlying_type_t<T>()), enumerators_of<T>());
+      return name_values(add(std::underlying_type_t<T>()), typeid(T), enumerators_of<T>(),
+                         former_enumerators_of<T>());
     else if constexpr (std::same_as<T, bool>)
       return add_type(kind::boolean, 1);
     else if constexpr (number<T>)
@@ -139,7 +149,7 @@ class describer : public object_style<describer, false> {
       return add(standard());
     } else if constexpr (inspectable<T, describer>) {
       auto& shown = const_cast<T&>(x);  // NOLINT: as CAF's inspectors do
-      begin_struct(std::addressof(x), sizeof x);
+      begin_struct(std::addressof(x), sizeof x, &typeid(T));
       static_cast<void>(inspect(*this, shown));
       check_inspect(shown);
       return end_struct();
@@ -157,7 +167,7 @@ class describer : public object_style<describer, false> {
     } else if constexpr (container<T>) {
       return wrap<element_of<T>>(kind::container, 0, detail_of<T>());
     } else {
-      begin_struct(nullptr, 0);
+      begin_struct(nullptr, 0, nullptr);
       if constexpr (tuple_like<T>)
         std::apply([&](const auto&... parts) { (add_field(parts), ...); }, x);
       return end_struct();
@@ -177,7 +187,8 @@ class describer : public object_style<describer, false> {
       constexpr bool is_tag = std::is_empty_v<T> && !std::same_as<T, std::monostate>;
       return inspectable<T, describer> || is_tag || std::is_enum_v<T> ? &typeid(T) : nullptr;
     };
-    (add_part(index, add_new<Ts>(), name(std::type_identity<Ts>())), ...);
+    (add_alternative(index, add_new<Ts>(), name(std::type_identity<Ts>()), former_names_of<Ts>),
+     ...);
     return index;
   }
 

@@ -10,6 +10,7 @@ namespace troupe {
 namespace {
 
 constexpr char entry_mark = '\xe7', versioned_mark = '\xe8', error_follows = 1;
+constexpr char rollout_advice[] = "; try again after the upgrade";
 constexpr size_t entry_head = 1 + sizeof(type_hash);
 
 // An error's code, category and text.
@@ -67,6 +68,7 @@ std::string reused_key_result() {
 // Released results have no mark for a refusal of the library, so each is known by its bytes.
 bool is_declined(std::string_view result, machine_version needed) {
   const auto text = compat::to_plain(error_in(result)).text;
+  if (text.ends_with(rollout_advice)) return true;
   uint64_t running = 0;
   if (absl::SimpleAtoi(text.substr(text.rfind(' ') + 1), &running))
     return result == error_result(too_early_error(needed, running));
@@ -76,6 +78,10 @@ bool is_declined(std::string_view result, machine_version needed) {
 caf::error too_early_error(machine_version needed, uint64_t running) {
   return make_error(raft_errc::not_ready, absl::StrCat("requires version ", needed.value,
                                                        "; the cluster runs ", running));
+}
+
+caf::error rollout_error(std::string_view why) {
+  return make_error(raft_errc::not_ready, std::string(why) + rollout_advice);
 }
 
 caf::error error_in(std::string_view result) {

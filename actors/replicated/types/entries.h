@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <typeinfo>
+#include <vector>
 
 #include <absl/strings/str_cat.h>
 #include <caf/error.hpp>
@@ -26,6 +27,8 @@ template <class M>
 [[gnu::cold, gnu::noinline]] std::string log_name_of() {
   if constexpr (requires { M::log_name; })
     return std::string(M::log_name);
+  else if constexpr (codec::has_former_names<M>)
+    return std::string(M::former_names[0]);
   else if constexpr (requires { M::make_log_name(); })
     return M::make_log_name();
   else if constexpr (requires { typename M::response_to; })
@@ -34,6 +37,15 @@ template <class M>
     return std::string(M().GetTypeName());
   else
     return name_of_type(typeid(M));
+}
+
+// The names by which callers and operators know a message or entity, with the current one first.
+template <class T>
+[[gnu::cold, gnu::noinline]] std::vector<std::string> names_of() {
+  auto names = codec::former_names_of<T>();
+  if (!names.empty()) names.insert(names.begin(), name_of_type(typeid(T)));
+  if (names.empty() || requires { T::log_name; }) names.push_back(log_name_of<T>());
+  return names;
 }
 
 template <class M>
@@ -96,6 +108,9 @@ std::string error_result(const caf::error& error);
 caf::error error_in(std::string_view result);
 // For a message whose `since_version` is not reached.
 caf::error too_early_error(machine_version needed, uint64_t running);
+// For a request that has had no effect, since it needs a program that not all members run yet. The
+// error equals raft_errc::not_ready.
+caf::error rollout_error(std::string_view why);
 // The result of a write that has had no effect, because it must wait for a full queue or for its
 // turn. A front sends such a write again until its deadline. It is an error that equals
 // raft_errc::busy.
@@ -106,7 +121,8 @@ inline constexpr std::string_view no_response_result = "\2";
 // Further results of a write that no handler has got.
 std::string full_machine_result();
 std::string reused_key_result();
-// Whether it is one of those two, or a too_early_error of a message that needs this version.
+// Whether it is one of those two, a rollout_error, or a too_early_error of a message that needs
+// this version.
 bool is_declined(std::string_view result, machine_version needed);
 
 }  // namespace troupe

@@ -59,6 +59,7 @@ class member_tally {
   ~member_tally();
 
   void add(const void* field, size_t members);
+  void ignore(const void* field);
   bool has_fewer_than(size_t members) const;
 
  private:
@@ -103,6 +104,7 @@ class field_counter : public object_style<field_counter<T>, false> {
         compiler_notes::add<transient_of<T>, transient_fields<Names, members_in<T, Ts...>>>);
     (tally_.add(std::addressof(values), members_in<T, Ts>), ...);
   }
+  void count_as_no_member(const void* field) { tally_.ignore(field); }
 
  private:
   // A field with a getter stays as it is, and so is no member.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <initializer_list>
+#include <string>
 #include <typeinfo>
 
 #include "compiler_warning.h"
@@ -16,7 +17,8 @@
 
 namespace troupe::mistakes {
 
-// Logs each line once in a process.
+// These two log each line once in a process.
+void log(const std::string& line);
 void log(const char* text, std::initializer_list<const std::type_info*> types);
 
 // A warning of the compiler and a line in the log, which both name the types.

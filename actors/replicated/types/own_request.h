@@ -19,9 +19,11 @@ namespace own_request {
 
 struct known_messages {};  // for a vector of type_hash
 struct description {};     // for the program_types
-struct last_decision {};   // for the last command `decision`
-struct requirements {};    // for program_requirements
-struct outputs {           // for an output_batch
+// With this payload, it asks for library_state::loaded_from.
+inline constexpr std::string_view of_snapshot = "snapshot";
+struct last_decision {};  // for the last command `decision`
+struct requirements {};   // for program_requirements
+struct outputs {          // for an output_batch
   uint64_t after_id = 0;
 };
 struct pending_calls {};  // with a wanted_calls, for call_batches
@@ -44,7 +46,9 @@ struct responses {};  // to this actor's calls
 struct acknowledge {
   uint64_t delivered_id = 0;  // of the last output that was delivered
 };
-struct refused {};    // replaces a refused command or query; the payload is the reason
+struct refused {                   // replaces a refused command or query; the payload is the reason
+  uint64_t ends_with_rollout = 0;  // releases up to 0.6.0 ignore it, and report a final error
+};
 struct decision {};   // of the leader itself, with agreed_types
 struct report {       // with a client_report; returns client_news
   uint64_t life = 0;  // of the actor, as the client knows it; 0: unknown

@@ -8,7 +8,8 @@
 namespace troupe {
 namespace {
 
-constexpr char retired_part[] = "retired", entities_part[] = "entities", reads_part[] = "reads";
+constexpr char retired_part[] = "retired", entities_part[] = "entities", reads_part[] = "reads",
+               public_part[] = "public";
 
 }  // namespace
 
@@ -24,6 +25,7 @@ std::optional<program_types> program_types::parse(std::string_view bytes) {
                            .value_or(entity_version_ranges());
   using reads = decltype(is_read);
   if (more) parsed->is_read = codec::decode<reads>((*more)[reads_part]).value_or(reads());
+  if (more) parsed->load_public_forms(*more);
   return parsed;
 }
 
@@ -31,7 +33,17 @@ std::string program_types::bytes() const {
   format_appendix more{{retired_part, codec::encode(retired)}};
   if (!entities.empty()) more[entities_part] = codec::encode(entities);
   if (!is_read.empty()) more[reads_part] = codec::encode(is_read);
+  save_public_forms(more);
   return codec::encode(with(more));
+}
+
+void program_types::save_public_forms(format_appendix& into) const {
+  if (public_forms) into[public_part] = codec::encode(*public_forms);
+}
+
+void program_types::load_public_forms(const format_appendix& from) {
+  if (from.contains(public_part))
+    public_forms = codec::decode<std::map<type_hash, public_form>>(from.at(public_part));
 }
 
 program_types program_types::with(const format_appendix& more) const {
@@ -71,10 +83,10 @@ absl::Status program_types::can_read(const program_types& writer) const {
         "it is of another program: " + codec::printable_name(writer.state_name) +
         " has no message in common with " + state_name);
   if (!state.empty() && !writer.state.empty())
-    TROUPE_TRY(codec::conversion::between(writer.state, state, state_name).status());
+    TROUPE_TRY(codec::conversion::check_not_narrower(writer.state, state, state_name));
   for (const auto& [id, written] : writer.messages)
     if (const auto* own = find_handled(id); own != nullptr && !written.result.empty())
-      TROUPE_TRY(codec::conversion::between(written.schema, own->schema, own->name).status());
+      TROUPE_TRY(codec::conversion::check_not_narrower(written.schema, own->schema, own->name));
   return absl::OkStatus();
 }
 
@@ -98,15 +110,17 @@ absl::Status program_types::check_covers_state(const std::string& other) const {
 }
 
 translator::translator(std::string_view written, const program_types& into, part which) {
+  using purpose = codec::conversion::purpose;
+  const bool is_result = which == part::result || which == part::public_result;
+  const auto use = which == part::message         ? purpose::stored
+                   : which == part::public_result ? purpose::public_reply
+                                                  : purpose::reply;
   for (const auto& [id, type] : codec::decode<used_types>(written).value_or(used_types())) {
     const auto* own = into.find(id);
     if (own == nullptr) continue;
-    const auto name =
-        (which == part::result ? "the result of " : "") + codec::printable_name(own->name);
-    using purpose = codec::conversion::purpose;
+    const auto name = (is_result ? "the result of " : "") + codec::printable_name(own->name);
     auto how =
-        codec::conversion::between(type.schema, which == part::result ? own->result : own->schema,
-                                   name, which == part::message ? purpose::stored : purpose::reply);
+        codec::conversion::between(type.schema, is_result ? own->result : own->schema, name, use);
     if (!how.ok() || !how->keeps_bytes()) conversions_.emplace(id, std::move(how));
   }
 }

@@ -32,6 +32,19 @@ using format_appendix = std::map<std::string, std::string>;
 // By the name of a type of entity: an oldest and a newest version of it.
 using entity_version_ranges = std::map<std::string, std::pair<uint64_t, uint64_t>>;
 
+// The log name of a type of entity and this make that of its listing.
+inline constexpr char listing_suffix[] = "/troupe::list_entities";
+
+// How HTTP callers see a public message.
+struct public_form {
+  std::vector<std::string> type_names, message_names;  // as from names_of
+  bool ignores_unknown_fields = false, has_times_as_text = false;
+
+  friend auto inspect(auto& f, public_form& p) {
+    return f(p.type_names, p.message_names, p.ignores_unknown_fields, p.has_times_as_text);
+  }
+};
+
 struct program_types {
   static std::optional<program_types> parse(std::string_view bytes);
   std::string bytes() const;
@@ -51,6 +64,9 @@ struct program_types {
   // An appendix travels as a type with the id `own_message`, which no release looks for.
   program_types with(const format_appendix& more) const;
   std::optional<format_appendix> take_appendix();
+  // Snapshots have this part of the appendix too.
+  void save_public_forms(format_appendix& into) const;
+  void load_public_forms(const format_appendix& from);
 
   std::map<type_hash, message_type> messages;
   std::string state_name;
@@ -61,6 +77,8 @@ struct program_types {
   entity_version_ranges entities = {};  // of a shard: what it supports; also in the appendix
   // Whether the handler of each request is `const`; also in the appendix, from release 0.6.0 on.
   std::map<type_hash, bool> is_read = {};
+  // Also in the appendix. Nothing: the program has a release of Troupe before 0.7.0.
+  std::optional<std::map<type_hash, public_form>> public_forms = {};
 
   friend auto inspect(auto& f, program_types& p) { return f(p.messages, p.state_name, p.state); }
 };
@@ -77,7 +95,7 @@ using used_types = std::map<type_hash, used_type>;
 // Converts messages, or their results, of the types that an envelope names into a program's own.
 class translator {
  public:
-  enum class part { message, result, notice };
+  enum class part { message, result, notice, public_result };
 
   translator() = default;
   // `written` is an encoded used_types. Types that it does not name count as equal to those of
@@ -87,6 +105,8 @@ class translator {
   // Whether the bytes of the type `id` need no conversion.
   bool keeps(type_hash id) const { return !conversions_.contains(id); }
   bool keeps_all() const { return conversions_.empty(); }
+  // Whether the two types are versions of each other, though a value may not fit.
+  bool are_related(type_hash id) const { return keeps(id) || conversions_.at(id).ok(); }
   // Precondition: !keeps(id).
   absl::StatusOr<std::string> convert(type_hash id, std::string_view bytes) const;
   // Unlike `convert`, these two take a whole entry or result, and also types that need no

@@ -23,10 +23,6 @@ using wire_field = pb::UnknownField;
 
 constexpr int max_protobuf_depth = 100;  // as Protobuf's own parser
 
-bool is_nested(const protobuf_field& f) {
-  return f.type == declared::TYPE_MESSAGE || f.type == declared::TYPE_GROUP;
-}
-
 std::string label_of_field(int32_t number, const protobuf_field* f) {
   return absl::StrCat("field ", number, f != nullptr ? " (" + printable_name(f->name) + ")" : "");
 }
@@ -152,7 +148,7 @@ class protobuf_comparison {
     if (from.label != to.label || (from.type != to.type && !is_wider(from.type, to.type)))
       return absl::StrCat("written as ", text_of_type(from), ", read as ", text_of_type(to));
     if (from.initial != to.initial) return "its default has changed";
-    if (is_nested(from)) return compare(from.refers_to, to.refers_to, depth + 1);
+    if (from.is_message()) return compare(from.refers_to, to.refers_to, depth + 1);
     if (from.type != declared::TYPE_ENUM) return "";
     const auto &before = written_.enums[from.refers_to], &now = wanted_.enums[to.refers_to];
     const auto why = why_renumbered(before, now);
@@ -177,10 +173,10 @@ struct protobuf_check {
         return label_of_field(number, before) + " is used, and the reader does not have it";
       if (now == nullptr) continue;
       std::string why;
-      if (is_nested(*now))
+      if (now->is_message())
         why = check(wire_message(value[i]),
-                    before != nullptr && is_nested(*before) ? &written.messages[before->refers_to]
-                                                            : nullptr,
+                    before != nullptr && before->is_message() ? &written.messages[before->refers_to]
+                                                              : nullptr,
                     wanted.messages[now->refers_to], depth + 1);
       else if (before != nullptr && before->type == declared::TYPE_ENUM &&
                now->type == before->type)
@@ -251,6 +247,12 @@ uint64_t hash_of_known(const protobuf_schema& known, uint32_t index, const wire_
 }
 
 }  // namespace
+
+bool protobuf_field::is_message() const {
+  return type == declared::TYPE_MESSAGE || type == declared::TYPE_GROUP;
+}
+
+bool protobuf_field::is_enum() const { return type == declared::TYPE_ENUM; }
 
 protobuf_schema protobuf_schema::of(const pb::Descriptor& type) {
   protobuf_describer d;

@@ -22,6 +22,8 @@ struct protobuf_field {
   std::string initial;          // its declared default; of an enum, the number
   uint32_t refers_to = 0;       // for a message or enum: its index in the protobuf_schema
 
+  bool is_message() const;  // or a group
+  bool is_enum() const;
   bool operator==(const protobuf_field&) const = default;
   friend auto inspect(auto& f, protobuf_field& x) {
     return f(x.name, x.type, x.label, x.initial, x.refers_to);

@@ -9,6 +9,8 @@ namespace troupe::codec {
 std::string bare_text_of_error(std::string_view printed) {
   absl::string_view rest(printed.data(), printed.size());
   if (absl::ConsumePrefix(&rest, "raft: ")) return std::string(rest);
+  if (const auto end = rest.find(": "); printed.starts_with("http ") && end != rest.npos)
+    return std::string(rest.substr(end + 2));
   const auto begin = rest.find("(\"");
   if (begin == rest.npos) return std::string(printed);
   const absl::string_view end = rest.find('(') == begin ? ")" : "))";

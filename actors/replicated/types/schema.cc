@@ -1,6 +1,7 @@
 #include "actors/replicated/types/schema.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -19,15 +20,32 @@ bool is_well_formed(const schema::type& t, size_t type_count) {
   return t.what < kind::array || (t.what <= kind::container && t.parts.size() == 1);
 }
 
-// The counterpart of schema::bytes for a number or text.
+// A later release may declare more, which this one ignores.
+void unpack_declaration(schema::part& p) {
+  const auto end = p.name.find('\0');
+  if (end == std::string::npos) return;
+  static_cast<void>(reader(std::string_view(p.name).substr(end + 1)).get_all(p.declared));
+  p.name.resize(end);
+}
+
+// The counterpart of schema::bytes.
 bool unpack(schema::type& t) {
-  if (t.what > schema::kind::text || t.parts.empty()) return true;
-  const auto packed = std::exchange(t.parts, {}).front().initial;
-  if (t.what != schema::kind::text) return reader(packed).get_all(t.names);
-  return reader(packed).get_all(t.message) && t.message.is_well_formed();
+  if (t.what > schema::kind::text || t.parts.empty()) {
+    std::ranges::for_each(t.parts, unpack_declaration);
+    return true;
+  }
+  const auto packed = std::exchange(t.parts, {}).front();
+  if (t.what == schema::kind::text)
+    return reader(packed.initial).get_all(t.message) && t.message.is_well_formed();
+  return reader(packed.initial).get_all(t.names) &&
+         (packed.name.empty() || reader(packed.name).get_all(t.former_names));
 }
 
 }  // namespace
+
+bool schema::part::has_name(std::string_view any) const {
+  return name == any || std::ranges::count(declared.former_names, any) != 0;
+}
 
 std::optional<schema> schema::parse(std::string_view bytes) {
   schema s;
@@ -40,7 +58,10 @@ std::string schema::bytes() const {
   auto packed = types;
   for (uint32_t i = 0; i < packed.size(); ++i) {
     auto& t = packed[i];
-    if (!t.names.empty()) t.parts = {{.type = i, .initial = encode(t.names)}};
+    for (auto& p : t.parts)
+      if (p.declared != declaration()) p.name += '\0' + encode(p.declared);
+    const auto former_names = t.former_names.empty() ? "" : encode(t.former_names);
+    if (!t.names.empty()) t.parts = {{.type = i, .name = former_names, .initial = encode(t.names)}};
     if (!t.message.empty()) t.parts = {{.type = i, .initial = encode(t.message)}};
   }
   return encode(packed);
@@ -64,15 +85,41 @@ uint64_t schema::shape() const {
   auto bare = *this;
   for (auto& t : bare.types) {
     t.names.clear();
-    for (auto& p : t.parts) p = {p.type};
+    for (auto& p : t.parts) p = {.type = p.type, .declared = {.is_removed = p.declared.is_removed}};
   }
   return hash_of(bare.bytes());
+}
+
+bool schema::is_optional(const type& t) const {
+  if (t.what != kind::variant || t.parts.size() != 2) return false;
+  const auto& first = types[t.parts[0].type];
+  return t.parts[0].name.empty() && first.what == kind::structure && first.parts.empty();
 }
 
 bool schema::has_opaque_protobuf() const {
   return std::ranges::any_of(types, [](const type& t) {
     return t.what == kind::text && !t.detail.empty() && t.message.empty();
   });
+}
+
+std::vector<counterparts> counterparts_in(const schema& before, const schema& now) {
+  std::vector<counterparts> found{{before.root(), now.root()}};
+  std::set<std::pair<uint32_t, uint32_t>> seen{{0, 0}};
+  for (size_t next = 0; next < found.size(); ++next) {
+    const auto &old_parts = found[next].before.parts, &new_parts = found[next].now.parts;
+    for (size_t i = 0; i < std::min(old_parts.size(), new_parts.size()); ++i) {
+      const auto &a = before.types[old_parts[i].type], &b = now.types[new_parts[i].type];
+      const bool is_of_one_kind = a.what == b.what || std::max(a.what, b.what) < schema::kind::text;
+      if (is_of_one_kind && seen.emplace(old_parts[i].type, new_parts[i].type).second)
+        found.push_back({a, b});
+    }
+  }
+  return found;
+}
+
+std::string without_namespace(const std::string& name) {
+  const auto last = name.rfind("::", name.find('<'));
+  return last != std::string::npos ? name.substr(last + 2) : name;
 }
 
 std::string printable_name(const std::string& name) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,19 @@
 #include "protobuf_schema.h"
 
 namespace troupe::codec {
+
+// What a program has declared about a field or an alternative (declarations.h).
+struct declaration {
+  std::vector<std::string> former_names = {};
+  bool is_removed = false;  // the field only keeps its place in the bytes
+  bool is_required = false;
+  bool is_dropped = false;  // no value of it is needed any more, so its type may lose any part
+
+  bool operator==(const declaration&) const = default;
+  friend auto inspect(auto& f, declaration& d) {
+    return f(d.former_names, d.is_removed, d.is_required, d.is_dropped);
+  }
+};
 
 struct schema {
   // The numbers are part of the format.
@@ -30,7 +44,10 @@ struct schema {
     uint32_t rank = 0;         // a field's place in memory order, from 1; 0 if unknown
     std::string name = {};     // of a field, if `inspect` gives one; of an alternative's type
     std::string initial = {};  // the bytes of a field in a new value
+    // schema::bytes appends it to `name`, so releases up to 0.6.0 see a field that was renamed.
+    declaration declared = {};
 
+    bool has_name(std::string_view any) const;  // also a former one
     friend auto inspect(auto& f, part& p) { return f(p.type, p.rank, p.name, p.initial); }
   };
   struct type {
@@ -44,6 +61,8 @@ struct schema {
     // single part, which release 0.4.0 ignores in a number or text.
     enumerators names = {};
     protobuf_schema message = {};
+    std::map<std::string, int64_t> former_names = {};  // of enumerators; in that part's `name`
+    std::string cpp_name = {};  // of a struct or enum. The bytes do not have it.
 
     friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }
   };
@@ -60,12 +79,22 @@ struct schema {
   // A hash of the schema without names, ranks and initial values. Equal values of types with the
   // same shape have equal digests.
   uint64_t shape() const;
+  // Whether this one of its `types` is a variant of nothing and a value.
+  bool is_optional(const type& t) const;
   // Whether it has a Protobuf message without a description, which gets no digest.
   bool has_opaque_protobuf() const;
 
   std::vector<type> types;  // the first is the described one
 };
 
+// The types at the same places of two versions of a schema, as far as they are of one kind.
+struct counterparts {
+  const schema::type &before, &now;
+};
+std::vector<counterparts> counterparts_in(const schema& before, const schema& now);
+
+// "cart" for "shop::cart".
+std::string without_namespace(const std::string& name);
 // Names come from other nodes and from clients, and go into logs.
 std::string printable_name(const std::string& name);
 // Names a part for an error text: "field 2 (cents)", or "alternative 2".

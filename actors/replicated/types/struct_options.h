@@ -64,6 +64,11 @@ constexpr auto retired_of() {
     return types<>();
 }
 
+// `using retired = troupe::whole_type;` retires a type of entity, and erases all its entities.
+struct whole_type {};
+template <class T>
+concept is_retired_type = std::same_as<typename T::retired, whole_type>;
+
 template <class T>
 constexpr auto tasks_of() {
   if constexpr (requires { requires is_type_list<typename T::tasks>; })
@@ -80,6 +85,19 @@ constexpr auto public_messages_of() {
   else
     return types<>();
 }
+
+// Of a public message: its JSON may have further fields, at any depth.
+template <class M>
+concept ignores_unknown_fields =
+    std::is_pointer_v<decltype(&M::ignores_unknown_fields)> && requires {
+  requires M::ignores_unknown_fields;
+};
+
+// The results of its public messages have dates and durations as text.
+template <class T>
+concept has_times_as_text = std::is_pointer_v<decltype(&T::times_as_text)> && requires {
+  requires T::times_as_text;
+};
 
 // The receiver gets `(life, id, output)` in place of `(id, output)`.
 template <class T>

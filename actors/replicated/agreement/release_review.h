@@ -1,0 +1,12 @@
+// What --troupe.check-against says about a release beyond whether it can read the data.
+#pragma once
+
+#include "actors/command_format.h"
+#include "actors/replicated/types/actor_description.h"
+
+namespace troupe {
+
+command_format::release_review review_of(const actor_description& program,
+                                         const command_format::predecessor& before);
+
+}  // namespace troupe

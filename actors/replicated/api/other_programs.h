@@ -1,0 +1,69 @@
+// During a rollout, a caller may send this host what only the next program knows: a new message or
+// field, a new name or a wider number. The refusal must then not look final. So before the port
+// refuses such a request, this asks the other members for the descriptions of their programs.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/group_host.h"
+#include "actors/operations/api/api_operation.h"
+#include "actors/replicated/types/program_types.h"
+
+namespace troupe {
+
+// Thread safe.
+class other_programs : public std::enable_shared_from_this<other_programs> {
+ public:
+  // Pairs of a kind of groups, which is empty for a plain node, and a description.
+  using descriptions = std::set<std::pair<std::string, std::string>>;
+
+  static api_refuser refuser_of(const group_host& host);
+  static api_refuser refuser_of(const raft& node, const std::string& description);
+
+  // `find` may block.
+  other_programs(caf::actor_system& system, descriptions own, std::function<descriptions()> find)
+      : system_(system), own_(std::move(own)), find_(std::move(find)) {}
+
+  void refuse(const api_request& request, http::reply refusal, http::responder respond);
+
+ private:
+  using clock = std::chrono::steady_clock;
+  struct waiting_request {
+    std::string type, message, body;
+    decltype(api_request::query) query;
+    http::reply refusal;
+    http::responder respond;
+  };
+  struct known_message {
+    codec::schema schema;
+    public_form form;
+    bool has_other_protobuf = false;
+  };
+  using known_messages = std::multimap<std::pair<std::string, std::string>, known_message>;
+
+  void answer_all();
+  known_messages find_known() const;
+  static void add_messages(const std::string& kind, const program_types& own,
+                           const program_types& other, known_messages& into);
+  bool is_known(const waiting_request& r) const;
+
+  caf::actor_system& system_;
+  const descriptions own_;
+  const std::function<descriptions()> find_;
+
+  std::mutex mutex_;
+  std::vector<waiting_request> waiting_;
+  size_t waiting_bytes_ = 0;
+  bool is_answering_ = false;  // a thread runs answer_all, and only that uses the next two
+  known_messages known_;       // by type and message, as in a path
+  clock::time_point known_until_;
+};
+
+}  // namespace troupe

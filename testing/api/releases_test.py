@@ -1,0 +1,152 @@
+"""A service goes through the releases of orders.cc, host by host."""
+
+import json
+import os
+import pathlib
+import subprocess
+import unittest
+
+from testing.api import hosts
+from testing.process import nodes, programs
+
+PROGRAM = 'testing/api/orders'
+LARGE = {'cents': 5_000_000_000}
+DATE = {'from': '2030-01-31T12:00:00Z', 'sender': 'a webhook'}
+
+
+def start(test, release, count):
+    port = nodes.free_ports(count)
+    cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(count))
+    made = [hosts.Host(test, release, i + 1, port + i, f'--troupe.cluster={cluster}',
+                       program=PROGRAM)
+            for i in range(count)]
+    for host in made:
+        host.start()
+    for host in made:
+        host.await_api()
+    return made
+
+
+def ctl(host, *words):
+    return subprocess.run([nodes.CTL, f'--node=127.0.0.1:{host.raft_port}', '--timeout=60s', *words],
+                          capture_output=True, text=True, check=False)
+
+
+def restart(host, release):
+    nodes.await_until('health', lambda: ctl(host, 'health').returncode == 0, 120)
+    host.process.terminate()
+    assert host.end() == 0, host.log()
+    host.command[1] = f'AS={release}'
+    host.start().await_api()
+
+
+def check(release, against):
+    done = subprocess.run([PROGRAM, f'--troupe.check-against={against}'], text=True, check=False,
+                          env={**os.environ, 'AS': release}, capture_output=True)
+    return done.returncode, done.stdout
+
+
+class ReleasesTest(unittest.TestCase):
+    maxDiff = None
+
+    def await_status(self, status, host, *request):
+        """Until then, the request gets only 503, and has no effect."""
+        def is_answered():
+            got, body = host.call(*request)
+            self.assertTrue(got == status or (got, body['may_have_taken_effect']) == (503, False),
+                            (got, body))
+            return got == status and [body]
+        return nodes.await_until(f'{status} for {request}', is_answered, 60)[0]
+
+    def assert_waits(self, cluster, *request):
+        for host in cluster:
+            # A host knows the other programs as of half a second ago.
+            nodes.await_until(f'503 for {request}', lambda h=host: h.call(*request)[0] == 503, 5)
+            self.await_status(503, host, *request)
+
+    def test_a_client_of_the_first_release_works_through_a_rename_a_removal_and_a_wider_number(self):
+        three = start(self, 'first', 3)
+        document = pathlib.Path(nodes.make_dir(), 'openapi.json')
+        document.write_text(json.dumps(three[0].call('/openapi.json', method='GET')[1]), 'utf-8')
+        client = programs.Program(self, 'perl', 'testing/api/orders_client.pl', str(document),
+                                  *(f'http://127.0.0.1:{host.api_port}' for host in three)).start()
+
+        def await_rounds():
+            enough = len(client.lines) + 10
+            nodes.await_until('the client', lambda: client.process.poll() is not None
+                              or len(client.lines) >= enough, 120)
+            self.assertIsNone(client.process.poll(),
+                              pathlib.Path(client.directory, 'log').read_text('utf-8'))
+        # Each release, with requests that only it takes.
+        for release, requests in (('renamed', [('/purchase/bob/discount', {'rate': 30})]),
+                                  ('shortened', []),
+                                  ('widened', [('/purchase/bob/add', LARGE)])):
+            await_rounds()
+            code, said = check(release, f'127.0.0.1:{three[0].raft_port}')
+            self.assertEqual((code, 'a number is int64' in said), (0, release == 'widened'), said)
+            for host in three:
+                restart(host, release)
+                await_rounds()
+                for request in requests if host is not three[-1] else ():
+                    self.assert_waits(three if release == 'widened' else three[2:], *request)
+            for request in requests:
+                self.await_status(200, three[0], *request)
+        self.assertEqual(client.end(), 0)
+        self.assertEqual(three[1].call('/order/bob/view'),
+                         (200, {**LARGE, 'rate': 30, 'percent': 30}))
+        self.assertNotIn('has the place', ''.join(host.log() for host in three))
+
+    def test_at_any_node_of_an_actor_only_what_needs_the_new_program_gets_503(self):
+        three = start(self, 'first_actor', 3)
+        self.await_status(200, three[0], '/order/add', {'cents': 1})
+        restart(three[0], 'widened_actor')
+        self.assert_waits(three, '/order/add', LARGE)
+        self.assert_waits(three[1:], '/order/due_date', DATE)
+        for cents, host in enumerate(three, 2):
+            self.assertEqual(self.await_status(200, host, '/order/add', {'cents': 1}), cents)
+            self.assertEqual(host.call('/order/add', {'sense': 1})[0], 400)
+            self.assertEqual(host.call('/order/subtract')[0], 404)
+        for host in three[1:]:
+            restart(host, 'widened_actor')
+            self.assertIn(three[0].call('/order/due_date', DATE)[0], (200, 503))
+        self.assertEqual(self.await_status(200, three[2], '/order/due_date', DATE),
+                         '2030-02-01T12:00:00Z')
+
+    def test_the_check_refuses_an_undeclared_name_and_a_start_only_warns(self):
+        host, = start(self, 'first', 1)
+        self.await_status(200, host, '/order/ann/rebate', {'percent': 30})
+        backup = nodes.make_dir() + '/backup'
+        self.assertEqual(ctl(host, 'backup', backup).returncode, 0)
+        advice = 'troupe::former_name(f, x.credit, "percent")'
+        for against in f'127.0.0.1:{host.raft_port}', backup:
+            code, said = check('careless', against)
+            self.assertEqual((code, said.count(advice)), (1, 1), said)
+            self.assertEqual(check('shortened', against)[0], 0)
+        restart(host, 'careless')
+        self.await_status(200, host, '/order/ann/view')
+        self.assertEqual(host.log().count(advice), 1)
+
+    def test_an_export_of_the_first_release_is_imported_by_the_last(self):
+        (old,), (new,) = start(self, 'first', 1), start(self, 'widened', 1)
+        self.await_status(200, old, '/order/ann/rebate', {'note': 'a friend', 'percent': 30})
+        export = nodes.make_dir() + '/all.jsonl'
+        self.assertEqual(ctl(old, 'entities', 'export', export).returncode, 0)
+        self.await_status(200, new, '/purchase/ann/view')
+        self.assertEqual(ctl(new, 'entities', 'import', export).returncode, 0)
+        for name in 'order', 'purchase':
+            self.assertEqual(json.loads(ctl(new, 'entity', name, 'ann').stdout)['state'],
+                             {'cents': 0, 'rate': 30})
+
+    def test_a_handler_chooses_its_status_and_a_message_requires_or_ignores_fields(self):
+        host, = start(self, 'widened', 1)
+        self.assertEqual(self.await_status(404, host, '/purchase/ann/due_date', DATE),
+                         {'error': 'there is no such purchase', 'may_have_taken_effect': False})
+        self.assertEqual(self.await_status(400, host, '/purchase/ann/due_date', {})['error'],
+                         'from: it is required')
+        document = host.call('/openapi.json', method='GET')[1]
+        self.assertEqual(document['components']['schemas']['purchase.due_date.result'],
+                         {'type': 'string', 'format': 'date-time'})
+
+
+if __name__ == '__main__':
+    unittest.main()

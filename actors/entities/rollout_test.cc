@@ -166,24 +166,46 @@ TEST_F(rollout_test, the_version_of_a_type_is_never_that_of_another) {
 TEST_F(rollout_test, a_retired_type_loses_its_entities_and_timers_and_then_its_code) {
   using samples::rollout::dropped_counter, samples::rollout::retired_counter;
   for (auto* replica : {&leader_, &follower_})
-    *replica = machine_of_entities<counter, narrow_stock>();
+    ASSERT_TRUE((restart<narrow_stock, counter>(*replica).ok()));
   texts many{to("timed", plan{.delay_ms = 1'000'000, .later = {plan{}}})};
   for (int i = 0; i < 3000; ++i) many.push_back(to(std::to_string(i), add{1}));
   for (const auto& entry : many) write(entry);
   put_wide(5);
-  EXPECT_FALSE((restart<dropped_counter, narrow_stock>(leader_).ok()));
-  ASSERT_TRUE((restart<retired_counter, narrow_stock>(leader_).ok()));
+  EXPECT_FALSE((restart<narrow_stock, dropped_counter>(leader_).ok()));
+  ASSERT_TRUE((restart<narrow_stock, retired_counter>(leader_).ok()));
   EXPECT_EQ(write(to("0", add{1})), "2") << "a rollback is still possible";
-  ASSERT_TRUE((restart<retired_counter, narrow_stock>(follower_).ok()));
+  ASSERT_TRUE((restart<narrow_stock, retired_counter>(follower_).ok()));
   EXPECT_THAT(write(to("0", add{1})), EndsWith("is retired"));
   EXPECT_THAT(read("0"), EndsWith("is retired"));
   for (int step = 0; step < 3000 && stored_counters() != 0; ++step) pass(1);
   EXPECT_EQ(stored_counters(), 0U);
   for (auto* replica : {&leader_, &follower_}) {
-    ASSERT_EQ((restart<dropped_counter, narrow_stock>(*replica)), absl::OkStatus());
+    ASSERT_EQ((restart<narrow_stock, dropped_counter>(*replica)), absl::OkStatus());
     put_wide(1);
   }
   EXPECT_EQ(put_wide(0), "7");
+}
+
+TEST_F(rollout_test, a_freeze_keeps_retired_entities_and_after_a_rollback_one_member_erases_none) {
+  using samples::rollout::retired_counter;
+  const auto freeze = [&](uint64_t is_on) {
+    write(bytes_of({for_shard(shard_request::freeze, is_on)}));
+  };
+  const auto restart_all = [&]<class E>(std::type_identity<E>) {
+    ASSERT_TRUE(
+        (restart<narrow_stock, E>(leader_).ok() && restart<narrow_stock, E>(follower_).ok()));
+    write_all({});
+  };
+  restart_all(std::type_identity<counter>());
+  write(to("a", add{1}));
+  freeze(1);
+  restart_all(std::type_identity<retired_counter>());
+  EXPECT_EQ(stored_counters(), 1U);
+  restart_all(std::type_identity<counter>());
+  freeze(0);
+  ASSERT_TRUE((restart<narrow_stock, retired_counter>(leader_).ok()));
+  write_all({});
+  EXPECT_EQ(read("a"), "1");
 }
 
 }  // namespace

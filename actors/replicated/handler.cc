@@ -15,7 +15,8 @@ caf::error error_of_exception() {
   try {
     throw;
   } catch (const caf::error& e) {
-    if (e) return e;
+    // A log of requests must replay to the same state, so only this newer kind keeps its content.
+    if (http_status_in(e) != 0) return e;
   } catch (const std::exception& e) {
     what = e.what();
   } catch (...) {  // NOLINT(bugprone-empty-catch): it has no text of its own

@@ -144,7 +144,8 @@ std::optional<std::string> idempotency_table::answer_to(const record& write,
   if (earlier->result.empty()) return lost_result_of_key("its result was too large to keep");
   if (const auto* now = own.find(type); now != nullptr && now->result == schema)
     return std::string(earlier->result);
-  return translator(codec::encode(used_types{{type, {schema}}}), own, translator::part::result)
+  return translator(codec::encode(used_types{{type, {schema}}}), own,
+                    translator::part::client_result)
       .convert_result(type, earlier->result)
       .value_or(lost_result_of_key("this release cannot read its result"));
 }

@@ -193,9 +193,11 @@ std::string library_machine::refusal_of_read(const message_entry& entry, bool is
     return refusal("its handler is `const` at the sender, but not at the node that answers",
                    /*ends_with_rollout=*/true);
   if (entry.since > context_.version) return too_early(entry);
+  const auto& agreed = library_.agreed;
   const bool is_known = own.find_handled(id) != nullptr;
-  if (const auto& agreed = library_.agreed;
-      agreed && agreed->retired.contains(id) && (!is_known || own.retired.contains(id)))
+  if (agreed && own.retired.contains(id) && agreed->types.find(id) == nullptr)
+    return refusal(type_in(own, id).name + " is retired");
+  if (agreed && !is_known && agreed->retired.contains(id))
     return refusal(codec::printable_name(agreed->retired.at(id)) + " is retired");
   if (is_known || !is_described) return "";
   return refusal("the node that answers has no handler for it", /*ends_with_rollout=*/true);

@@ -16,9 +16,8 @@ namespace {
 class typed_bundles final : public bundle_wrapper {
  public:
   typed_bundles(caf::event_based_actor* self, const actor_description& program,
-                const front::options& o, translator::part results)
+                const front::options& o)
       : own_(program.types),
-        results_(results),
         session_(o.session),
         client_timeout_ms_(program.client_timeout / std::chrono::milliseconds(1)) {
     if (o.has_notices)
@@ -101,7 +100,8 @@ class typed_bundles final : public bundle_wrapper {
     if (bytes == answer_.bytes) return answer_;
     const auto decoded = value_in_result<types_envelope>(bytes).value_or(types_envelope());
     answer_ = {std::string(bytes), decoded.source};
-    if (!decoded.types.empty()) answer_.to_own.emplace(decoded.types, own_, results_);
+    if (!decoded.types.empty())
+      answer_.to_own.emplace(decoded.types, own_, translator::part::client_result);
     return answer_;
   }
 
@@ -112,7 +112,6 @@ class typed_bundles final : public bundle_wrapper {
   }
 
   const program_types& own_;
-  translator::part results_;
   uint64_t session_;
   uint32_t client_timeout_ms_;
   std::optional<client_agent> agent_;
@@ -126,13 +125,12 @@ class typed_bundles final : public bundle_wrapper {
 
 }  // namespace
 
-front::options with_program(const actor_description& program, front::options o,
-                            translator::part results) {
+front::options with_program(const actor_description& program, front::options o) {
   o.kinds = program.kinds;
   o.repeats_postponed = program.is_shard;
   o.has_notices = program.decode_notice != nullptr;
-  o.make_wrapper = [&program, results](caf::event_based_actor* self, const front::options& final) {
-    return std::make_unique<typed_bundles>(self, program, final, results);
+  o.make_wrapper = [&program](caf::event_based_actor* self, const front::options& final) {
+    return std::make_unique<typed_bundles>(self, program, final);
   };
   return o;
 }

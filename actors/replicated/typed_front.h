@@ -8,8 +8,7 @@
 namespace troupe {
 
 // Returns `o` with the options that follow from `program`, which must outlive
-// the front. `results` says how those of another program are converted.
-front::options with_program(const actor_description& program, front::options o,
-                            translator::part results = translator::part::result);
+// the front.
+front::options with_program(const actor_description& program, front::options o);
 
 }  // namespace troupe

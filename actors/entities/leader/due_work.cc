@@ -5,13 +5,21 @@
 #include "actors/entities/leader/task_evaluation.h"
 
 namespace troupe::entity_detail {
+namespace {
+
+// A freeze keeps the entities of a retired type, so that they can be exported.
+bool needs_migration(const shard_store& store, const entity_table& table) {
+  return table.migrates_from() && !(table.is_retired() && store.content().is_frozen);
+}
+
+}  // namespace
 
 log_time due_work::due(const shard_store& store) const {
   const auto now = store.asked().now();
   auto first = store.asked().end_of_pause();
   const auto consider = [&first](log_time at) { first = earlier_of(first, at); };
   for (const auto& [type, table] : store.content().tables)
-    if (table.migrates_from()) consider(std::max(now.next(), next_migration_));
+    if (needs_migration(store, table)) consider(std::max(now.next(), next_migration_));
   if (const auto& calls = store.content().set_aside.by_time(); !calls.empty())
     consider(log_time(calls.begin()->first));
   if (store.content().tasks.cancelled() != 0) consider(std::max(now.next(), next_cancelled_));
@@ -34,7 +42,7 @@ void due_work::run(outcome_maker& maker, incoming_calls& calls) {
   calls.run_due();
   if (maker.draft().now() < next_migration_) return;
   for (const auto& [type, table] : maker.draft().store().content().tables)
-    if (table.migrates_from()) return migrate_some(maker, type, table);
+    if (needs_migration(maker.draft().store(), table)) return migrate_some(maker, type, table);
 }
 
 void due_work::migrate_some(outcome_maker& maker, type_hash type, const entity_table& table) {

@@ -30,10 +30,9 @@ outcome_encoder::outcome_encoder(const shard_program& program, command_format::r
       filter_(program.description(), {}, with_decide(members)) {
   if (agreement_.catch_up()) decision_ = agreement_.agreed()->command();
   using part = translator::part;
-  for (const auto& [id, types] : agreement_.others()) {
-    const auto own = all_types_of(program.description().types, part::result);
-    others_.push_back({id, {own, types, part::public_result}, {own, types, part::result}});
-  }
+  const auto own = all_types_of(program.description().types, part::result);
+  for (const auto& [id, types] : agreement_.others())
+    others_.push_back({id, {own, types, part::client_result}, {own, types, part::result}});
 }
 
 const command_format::readers& outcome_encoder::with_decide(command_format::readers& members) {

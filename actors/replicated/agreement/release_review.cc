@@ -84,16 +84,31 @@ void review_retired_entities(const program_types& before, const program_types& n
   }
 }
 
+// Protobuf knows a field by its number, and has no way to declare a former name.
+void review_protobuf_names(const program_types& before, const program_types& now, review& into) {
+  for_each_changed_type(before, now, [&](const auto& /*name*/, const schema& a, const schema& b) {
+    for (const auto& [old_type, type] : codec::counterparts_in(a, b))
+      for (const auto& [former, name] : changes_between(old_type.message, type.message).new_names)
+        into.warnings.push_back(absl::StrCat(type.detail, ": `", name, "` gets the values of `",
+                                             codec::printable_name(former),
+                                             "`, and HTTP callers must use the new name"));
+  });
+}
+
+bool is_wider_type(const schema::type& before, const schema::type& now) {
+  if (now.what < schema::kind::text) return now.size > before.size;
+  return changes_between(before.message, now.message).has_wider_number;
+}
+
 void review_wider_numbers(const program_types& before, const program_types& now, review& into) {
   const bool reads_wider_numbers = before.public_forms.has_value();
   std::string widened;
-  for_each_changed_type(before, now,
-                        [&](const std::string& name, const schema& a, const schema& b) {
-                          for (const auto& [old_type, type] : codec::counterparts_in(a, b))
-                            if (type.what < schema::kind::text && type.size > old_type.size &&
-                                (widened.empty() || name.size() < widened.size()))
-                              widened = name;
-                        });
+  for_each_changed_type(
+      before, now, [&](const std::string& name, const schema& a, const schema& b) {
+        for (const auto& [old_type, type] : codec::counterparts_in(a, b))
+          if (is_wider_type(old_type, type) && (widened.empty() || name.size() < widened.size()))
+            widened = name;
+      });
   if (reads_wider_numbers || widened.empty()) return;
   into.refusals.push_back(
       widened +
@@ -111,6 +126,7 @@ review review_of(const actor_description& program, const command_format::predece
   if (!other) return {};
   review made{undeclared_renames(*other, own)};
   review_public_messages(*other, own, made);
+  review_protobuf_names(*other, own, made);
   review_retired_entities(*other, own, made);
   if (!before.is_running) return made;
   review_wider_numbers(*other, own, made);

@@ -110,7 +110,7 @@ TEST(release_review_test, it_names_a_renamed_field_of_protobuf) {
   auto& bytes = before.messages.begin()->second.schema;
   bytes.replace(bytes.find("request_streaming"), 7, "inbound");
   EXPECT_THAT(format->review_release({before.bytes()}).warnings,
-              ElementsAre(EndsWith("in the request, the field `inbound_streaming` is gone")));
+              Contains(HasSubstr("`request_streaming` gets the values of `inbound_streaming`")));
 }
 
 TEST(release_review_test, it_says_if_a_release_cannot_be_rolled_out_host_by_host) {

@@ -194,6 +194,22 @@ bool type_agreement::retire() {
   return has_changed;
 }
 
+// A type of entity is retired while its listing is, although no write may have agreed on that. So a
+// rollback of any member ends the erasure, and the next attempt needs all members again.
+bool type_agreement::retire_entities(bool has_all) {
+  const auto all = programs();
+  bool has_changed = false;
+  for (const auto& [entity, versions] : own_->types.entities) {
+    const auto listing = entity + listing_suffix;
+    const auto id = id_of_name(listing);
+    if (!std::ranges::all_of(all, [id](const auto* p) { return p->retired.contains(id); }))
+      has_changed |= agreed_->retired.erase(id) != 0;
+    else if (has_all)
+      has_changed |= agreed_->retired.emplace(id, listing).second;
+  }
+  return has_changed;
+}
+
 // A new machine version widens all types at once. Widening only on demand keeps a rollback
 // possible, but after a switch of the version no member can return to an earlier program anyway.
 //
@@ -208,6 +224,7 @@ bool type_agreement::catch_up() {
   if (has_changed) widen_all();
   if (has_all) has_changed |= retire();
   if (!has_outcomes) return has_changed;
+  has_changed |= retire_entities(has_all);
   has_changed |= std::exchange(agreed_->cluster, cluster_) != cluster_;
   return raise_entity_versions() || has_changed;
 }

@@ -62,6 +62,7 @@ class type_agreement {
   std::optional<std::string> common_state() const;
   void adopt_state(const std::string& schema);
   bool retire();
+  bool retire_entities(bool has_all);
   bool raise_entity_versions();
   std::string other_initial_value(const program_types& other) const;
 

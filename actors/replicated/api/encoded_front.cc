@@ -49,7 +49,7 @@ class result_receiver final : public compat::proxy {
 
 encoded_front::encoded_front(const actor_description& program, front::options o) {
   auto& system = o.partner.home_system();
-  o = with_program(program, std::move(o), translator::part::public_result);
+  o = with_program(program, std::move(o));
   o.has_notices = false;  // no sender is left to get one
   o.is_quick = true;
   o.kinds.clear();

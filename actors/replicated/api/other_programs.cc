@@ -13,6 +13,9 @@ namespace {
 
 // A member that is down delays a refusal by this much.
 constexpr std::chrono::milliseconds member_timeout(500);
+// For how long the members are not asked again, and for how long a program counts whose member may
+// only be busy or restarting.
+constexpr std::chrono::milliseconds answer_lifetime(500), program_lifetime(10'000);
 
 api_refuser refuser_with(caf::actor_system& system, other_programs::descriptions own,
                          std::function<other_programs::descriptions()> find) {
@@ -68,32 +71,28 @@ void other_programs::refuse(const api_request& request, http::reply refusal,
   constexpr size_t max_waiting_bytes = 16 << 20, bytes_of_head = 32 << 10;
   const auto bytes = request.body.size() + (request.query.empty() ? 1024 : bytes_of_head);
   std::unique_lock lock(mutex_);
-  if (waiting_bytes_ + bytes > max_waiting_bytes) {
+  const bool is_alone = clock::now() < is_alone_until_;
+  const auto answer = [self = shared_from_this()] { self->answer_all(); };
+  if (!is_alone && !is_answering_)
+    is_answering_ = detail::admin_threads::real()->launch(system_, "troupe.programs", answer).ok();
+  if (is_alone || !is_answering_ || waiting_bytes_ + bytes > max_waiting_bytes) {
     lock.unlock();
-    return respond(std::move(refusal));
+    return respond(is_alone ? std::move(refusal) : api_error(503, "the host is busy"));
   }
   waiting_bytes_ += bytes;
   waiting_.push_back({std::string(request.type), std::string(request.message),
                       std::string(request.body), request.query, std::move(refusal),
                       std::move(respond)});
-  if (std::exchange(is_answering_, true)) return;
-  const auto answer = [self = shared_from_this()] { self->answer_all(); };
-  if (detail::admin_threads::real()->launch(system_, "troupe.programs", answer).ok()) return;
-  auto only = std::move(waiting_.front());
-  waiting_.clear();
-  waiting_bytes_ = 0;
-  is_answering_ = false;
-  lock.unlock();
-  only.respond(std::move(only.refusal));
 }
 
 void other_programs::answer_all() {
   for (;;) {
     if (clock::now() >= known_until_) {
       known_ = find_known();
-      known_until_ = clock::now() + std::chrono::milliseconds(500);
+      known_until_ = clock::now() + answer_lifetime;
     }
     std::unique_lock lock(mutex_);
+    if (known_.empty()) is_alone_until_ = known_until_;
     auto requests = std::exchange(waiting_, {});
     waiting_bytes_ = 0;
     is_answering_ = !requests.empty();
@@ -108,9 +107,12 @@ void other_programs::answer_all() {
 }
 
 // Hosts may have different kinds for good, so only those of this host count.
-other_programs::known_messages other_programs::find_known() const {
+other_programs::known_messages other_programs::find_known() {
+  for (const auto& other : find_()) last_seen_[other] = clock::now();
+  std::erase_if(last_seen_,
+                [](const auto& seen) { return seen.second + program_lifetime < clock::now(); });
   known_messages found;
-  for (const auto& other : find_()) {
+  for (const auto& [other, seen] : last_seen_) {
     const auto own = own_.lower_bound({other.first, ""});
     if (own == own_.end() || own->first != other.first || *own == other) continue;
     const auto theirs = program_types::parse(other.second),

@@ -49,7 +49,7 @@ class other_programs : public std::enable_shared_from_this<other_programs> {
   using known_messages = std::multimap<std::pair<std::string, std::string>, known_message>;
 
   void answer_all();
-  known_messages find_known() const;
+  known_messages find_known();
   static void add_messages(const std::string& kind, const program_types& own,
                            const program_types& other, known_messages& into);
   bool is_known(const waiting_request& r) const;
@@ -61,8 +61,10 @@ class other_programs : public std::enable_shared_from_this<other_programs> {
   std::mutex mutex_;
   std::vector<waiting_request> waiting_;
   size_t waiting_bytes_ = 0;
-  bool is_answering_ = false;  // a thread runs answer_all, and only that uses the next two
-  known_messages known_;       // by type and message, as in a path
+  clock::time_point is_alone_until_;  // no other program was found just before
+  bool is_answering_ = false;         // a thread runs answer_all, and only that uses the rest
+  std::map<descriptions::value_type, clock::time_point> last_seen_;
+  known_messages known_;  // by type and message, as in a path
   clock::time_point known_until_;
 };
 

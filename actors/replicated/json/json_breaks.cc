@@ -39,7 +39,6 @@ class break_finder {
     if (is_result_ && now.what < schema::kind::text && now.size > before.size)
       add("a number is $0, and no longer $1", text_of(now), text_of(before));
     compare_enumerators(before, now);
-    compare_protobuf(before.message, now.message);
   }
 
   void compare_fields(const type& before, const type& now) {
@@ -105,28 +104,6 @@ class break_finder {
     for (const auto& [name, value] : names)
       if (enumerator_named(now, name) != value)
         add("the enumerator `$0` is gone", printable_name(name));
-  }
-
-  // Protobuf knows a field by its number, and its JSON by its name.
-  void compare_protobuf(const protobuf_schema& before, const protobuf_schema& now) {
-    if (before.empty() || now.empty()) return;
-    std::set<std::pair<uint32_t, uint32_t>> seen{{0, 0}};
-    for (std::vector<std::pair<uint32_t, uint32_t>> left{{0, 0}}; !left.empty();) {
-      const auto& old_fields = before.messages[left.back().first];
-      const auto& fields = now.messages[left.back().second];
-      left.pop_back();
-      for (const auto& [number, field] : old_fields) {
-        const auto same = fields.find(number);
-        if (same == fields.end() || same->second.name != field.name)
-          add("the field `$0` is gone", printable_name(field.name));
-        if (same == fields.end() || same->second.type != field.type) continue;
-        const std::pair inner(field.refers_to, same->second.refers_to);
-        if (field.is_message() && seen.insert(inner).second) left.push_back(inner);
-        if (field.is_enum())
-          compare_enumerators({.names = before.enums[inner.first]},
-                              {.names = now.enums[inner.second]});
-      }
-    }
   }
 
   void add(absl::string_view format, const auto&... values) {

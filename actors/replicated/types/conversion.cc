@@ -36,7 +36,7 @@ class walk {
     return to.what == kind::structure && (depth > 0 || use_ == purpose::logged);
   }
   bool checks_protobuf(const schema::type& from, const schema::type& to) const {
-    if (to.message.empty() || use_ >= purpose::reply) return false;
+    if (to.message.empty()) return false;
     return use_ == purpose::logged || (!from.message.empty() && from.message != to.message);
   }
   bool fail_unless_empty(std::string why) { return why.empty() || fail(std::move(why)); }
@@ -236,9 +236,11 @@ class converter : public walk {
     const auto text = rest_.substr(0, *n);
     out_.append(text);
     rest_.remove_prefix(*n);
+    const auto needs = use() == purpose::logged   ? protobuf_needs::all
+                       : use() == purpose::stored ? protobuf_needs::those_of_the_writer
+                                                  : protobuf_needs::none;
     return !checks_protobuf(from, to) ||
-           fail_unless_empty(
-               why_unreadable(text, from.message, to.message, use() == purpose::logged));
+           fail_unless_empty(why_unreadable(text, from.message, to.message, needs));
   }
 
   bool convert_number(const schema::type& from, const schema::type& to, uint64_t n) {
@@ -279,7 +281,7 @@ class converter : public walk {
         if (!convert(field.type, to.parts[i].type, depth + 1)) return fail_in(to, i);
       } else if (rest_.starts_with(field.initial)) {
         rest_.remove_prefix(field.initial.size());
-      } else if (use() == purpose::public_reply) {
+      } else if (use() == purpose::client_reply) {
         if (!skip(field.type, depth + 1)) return does_not_fit();
       } else {
         return fail(absl::StrCat(label_of(from, i), " is used, and the reader does not have it"));

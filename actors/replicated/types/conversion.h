@@ -19,7 +19,7 @@ class conversion {
     // so that no reader's own initial value or Protobuf field can change its meaning.
     logged,
     reply,  // for a result or notice, in which Protobuf may ignore the fields that the reader lacks
-    public_reply,  // for an HTTP caller, whose results may gain fields of any struct
+    client_reply,  // for a client's result, which loses the fields of any struct that it lacks
   };
 
   // `written` and `wanted` are schema::bytes. `name` is that of the type, and begins each error.

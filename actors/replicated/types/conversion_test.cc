@@ -70,13 +70,13 @@ TEST(conversion_test, an_older_type_reads_a_wider_number_while_its_value_fits) {
       << "no older version has more fields";
 }
 
-TEST(conversion_test, only_an_http_caller_gets_a_result_without_the_fields_that_its_host_lacks) {
+TEST(conversion_test, only_a_client_gets_a_result_without_the_fields_that_it_lacks) {
   const auto convert = [](conversion::purpose use) {
     return conversion::between(description_of<order<line_with_price>>().schema,
                                description_of<order<line<int32_t>>>().schema, "order", use)
         .value()(encode(order<line_with_price>{{{"tea", 2, 500}}, 7}));
   };
-  EXPECT_EQ(convert(conversion::purpose::public_reply).value(),
+  EXPECT_EQ(convert(conversion::purpose::client_reply).value(),
             encode(order<line<int32_t>>{{{"tea", 2}}, 7}));
   EXPECT_FALSE(convert(conversion::purpose::reply).ok());
 }

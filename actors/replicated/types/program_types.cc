@@ -111,9 +111,9 @@ absl::Status program_types::check_covers_state(const std::string& other) const {
 
 translator::translator(std::string_view written, const program_types& into, part which) {
   using purpose = codec::conversion::purpose;
-  const bool is_result = which == part::result || which == part::public_result;
+  const bool is_result = which == part::result || which == part::client_result;
   const auto use = which == part::message         ? purpose::stored
-                   : which == part::public_result ? purpose::public_reply
+                   : which == part::client_result ? purpose::client_reply
                                                   : purpose::reply;
   for (const auto& [id, type] : codec::decode<used_types>(written).value_or(used_types())) {
     const auto* own = into.find(id);

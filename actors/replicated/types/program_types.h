@@ -95,7 +95,7 @@ using used_types = std::map<type_hash, used_type>;
 // Converts messages, or their results, of the types that an envelope names into a program's own.
 class translator {
  public:
-  enum class part { message, result, notice, public_result };
+  enum class part { message, result, notice, client_result };
 
   translator() = default;
   // `written` is an encoded used_types. Types that it does not name count as equal to those of

@@ -101,6 +101,13 @@ class protobuf_describer {
   std::map<const void*, uint32_t> indexes_;  // by descriptor
 };
 
+bool is_wider_field(uint8_t from, uint8_t to) {
+  if (from == declared::TYPE_UINT32 && to == declared::TYPE_UINT64) return true;
+  if (from == declared::TYPE_SINT32) return to == declared::TYPE_SINT64;
+  return to == declared::TYPE_INT64 &&
+         (from == declared::TYPE_INT32 || from == declared::TYPE_UINT32);
+}
+
 class protobuf_comparison {
  public:
   protobuf_comparison(const protobuf_schema& written, const protobuf_schema& wanted, bool needs_all)
@@ -129,13 +136,9 @@ class protobuf_comparison {
     return "";
   }
 
+  const protobuf_changes& changes() const { return changes_; }
+
  private:
-  static bool is_wider(uint8_t from, uint8_t to) {
-    if (from == declared::TYPE_UINT32 && to == declared::TYPE_UINT64) return true;
-    if (from == declared::TYPE_SINT32) return to == declared::TYPE_SINT64;
-    return to == declared::TYPE_INT64 &&
-           (from == declared::TYPE_INT32 || from == declared::TYPE_UINT32);
-  }
   static std::string text_of_type(const protobuf_field& f) {
     const auto* label = f.label == declared::LABEL_REPEATED   ? "repeated "
                         : f.label == declared::LABEL_REQUIRED ? "required "
@@ -145,12 +148,18 @@ class protobuf_comparison {
   }
 
   std::string compare(const protobuf_field& from, const protobuf_field& to, int depth) {
-    if (from.label != to.label || (from.type != to.type && !is_wider(from.type, to.type)))
+    const bool is_wider = is_wider_field(from.type, to.type);
+    const bool may_be_older = !needs_all_ && is_wider_field(to.type, from.type);
+    changes_.has_wider_number |= is_wider;
+    if (from.name != to.name) changes_.new_names[from.name] = to.name;
+    if (from.label != to.label || (from.type != to.type && !is_wider && !may_be_older))
       return absl::StrCat("written as ", text_of_type(from), ", read as ", text_of_type(to));
     if (from.initial != to.initial) return "its default has changed";
     if (from.is_message()) return compare(from.refers_to, to.refers_to, depth + 1);
     if (from.type != declared::TYPE_ENUM) return "";
     const auto &before = written_.enums[from.refers_to], &now = wanted_.enums[to.refers_to];
+    for (const auto& [value, name] : before)
+      if (now.contains(value) && now.at(value) != name) changes_.new_names[name] = now.at(value);
     const auto why = why_renumbered(before, now);
     return why.empty() && needs_all_ ? why_missing(before, now) : why;
   }
@@ -158,6 +167,7 @@ class protobuf_comparison {
   const protobuf_schema &written_, &wanted_;
   const bool needs_all_;
   std::set<std::pair<uint32_t, uint32_t>> seen_;
+  protobuf_changes changes_;
 };
 
 // Checks one value. The types have passed the comparison.
@@ -169,7 +179,8 @@ struct protobuf_check {
     for (int i = 0; i < value.size(); ++i) {
       const auto number = value[i].number();
       const auto *before = find_field(from, number), *now = find_field(&to, number);
-      if (now == nullptr && (before != nullptr || is_strict))
+      if (now == nullptr &&
+          needs >= (before != nullptr ? protobuf_needs::those_of_the_writer : protobuf_needs::all))
         return label_of_field(number, before) + " is used, and the reader does not have it";
       if (now == nullptr) continue;
       std::string why;
@@ -178,27 +189,35 @@ struct protobuf_check {
                     before != nullptr && before->is_message() ? &written.messages[before->refers_to]
                                                               : nullptr,
                     wanted.messages[now->refers_to], depth + 1);
-      else if (before != nullptr && before->type == declared::TYPE_ENUM &&
-               now->type == before->type)
-        why = check(value[i], written.enums[before->refers_to], wanted.enums[now->refers_to]);
+      else if (before != nullptr)
+        why = check_numbers(value[i], *before, *now);
       if (!why.empty()) return absl::StrCat(label_of_field(number, now), ": ", why);
     }
     return "";
   }
 
-  static std::string check(const wire_field& value, const enumerators& from,
-                           const enumerators& to) {
-    if (value.type() == wire_field::TYPE_VARINT)
-      return why_unknown(static_cast<int64_t>(value.varint()), from, to);
+  std::string check_numbers(const wire_field& value, const protobuf_field& from,
+                            const protobuf_field& to) const {
+    const bool is_enum = from.type == declared::TYPE_ENUM && to.type == from.type;
+    if (is_enum ? needs == protobuf_needs::none : !is_wider_field(to.type, from.type)) return "";
+    const auto check_one = [&](uint64_t n) -> std::string {
+      const auto with_sign = static_cast<int64_t>(n);
+      if (is_enum)
+        return why_unknown(with_sign, written.enums[from.refers_to], wanted.enums[to.refers_to]);
+      const bool fits =
+          to.type == declared::TYPE_INT32 ? std::in_range<int32_t>(with_sign) : n <= UINT32_MAX;
+      return fits ? "" : "its value does not fit the reader's 32 bits";
+    };
+    if (value.type() == wire_field::TYPE_VARINT) return check_one(value.varint());
     if (value.type() != wire_field::TYPE_LENGTH_DELIMITED) return "";
     auto packed = payload_of(value);
     while (const auto n = take_number(packed))
-      if (auto why = why_unknown(static_cast<int64_t>(*n), from, to); !why.empty()) return why;
+      if (auto why = check_one(*n); !why.empty()) return why;
     return "";
   }
 
   const protobuf_schema &written, &wanted;
-  bool is_strict;
+  protobuf_needs needs;
 };
 
 const pb::FieldDescriptor* field_in(const pb::Descriptor& type, int number) {
@@ -252,8 +271,6 @@ bool protobuf_field::is_message() const {
   return type == declared::TYPE_MESSAGE || type == declared::TYPE_GROUP;
 }
 
-bool protobuf_field::is_enum() const { return type == declared::TYPE_ENUM; }
-
 protobuf_schema protobuf_schema::of(const pb::Descriptor& type) {
   protobuf_describer d;
   d.add(type);
@@ -276,10 +293,16 @@ std::string why_different(const protobuf_schema& written, const protobuf_schema&
 }
 
 std::string why_unreadable(std::string_view bytes, const protobuf_schema& written,
-                           const protobuf_schema& wanted, bool is_strict) {
+                           const protobuf_schema& wanted, protobuf_needs needs) {
   const auto* from = written.empty() ? nullptr : &written.messages.front();
-  return protobuf_check{written, wanted, is_strict}.check(wire_message(bytes), from,
-                                                          wanted.messages.front(), 0);
+  return protobuf_check{written, wanted, needs}.check(wire_message(bytes), from,
+                                                      wanted.messages.front(), 0);
+}
+
+protobuf_changes changes_between(const protobuf_schema& before, const protobuf_schema& now) {
+  protobuf_comparison both(before, now, /*needs_all=*/false);
+  if (!before.empty() && !now.empty()) both.compare(0, 0, 0);
+  return both.changes();
 }
 
 uint64_t hash_of_protobuf(const pb::Descriptor& type, std::string_view bytes) {

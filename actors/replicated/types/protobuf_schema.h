@@ -23,7 +23,6 @@ struct protobuf_field {
   uint32_t refers_to = 0;       // for a message or enum: its index in the protobuf_schema
 
   bool is_message() const;  // or a group
-  bool is_enum() const;
   bool operator==(const protobuf_field&) const = default;
   friend auto inspect(auto& f, protobuf_field& x) {
     return f(x.name, x.type, x.label, x.initial, x.refers_to);
@@ -50,13 +49,21 @@ struct protobuf_schema {
 // not empty.
 //
 // Why `wanted` would give bytes another meaning than `written`. With `needs_all`, it must also have
-// every field and enumerator of `written`.
+// every field and enumerator of `written`, and no narrower number.
 std::string why_different(const protobuf_schema& written, const protobuf_schema& wanted,
                           bool needs_all);
-// Which field or enumerator of `written` the bytes use, and `wanted` lacks. With `is_strict`, a
-// field that neither has counts too.
+// Which fields and enumerators a reader must have, if a value uses them.
+enum class protobuf_needs { none, those_of_the_writer, all };
+// Which of those `wanted` lacks, or which number does not fit it.
 std::string why_unreadable(std::string_view bytes, const protobuf_schema& written,
-                           const protobuf_schema& wanted, bool is_strict);
+                           const protobuf_schema& wanted, protobuf_needs needs);
+
+// What a newer version has changed that needs no conversion.
+struct protobuf_changes {
+  std::map<std::string, std::string> new_names;  // of fields and enumerators, by the former ones
+  bool has_wider_number = false;
+};
+protobuf_changes changes_between(const protobuf_schema& before, const protobuf_schema& now);
 
 // A hash that does not depend on the order in which Protobuf writes fields and the entries of maps.
 uint64_t hash_of_protobuf(const google::protobuf::Descriptor& type, std::string_view bytes);

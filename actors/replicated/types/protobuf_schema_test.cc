@@ -106,6 +106,24 @@ TEST_F(protobuf_schema_test,
 }
 
 // Concatenated messages are merged, so these bytes are one map in two orders.
+TEST_F(protobuf_schema_test, an_older_message_reads_a_wider_number_while_its_value_fits) {
+  const auto with_type = [](uint8_t type) {
+    const protobuf_schema message{{{{1, {"cents", type, 1}}}}, {}};
+    return schema{{{.what = schema::kind::text, .detail = "Deposit", .message = message}}}.bytes();
+  };
+  const auto wide = with_type(3), narrow = with_type(5);  // TYPE_INT64 and TYPE_INT32
+  for (const auto use : {conversion::purpose::logged, conversion::purpose::client_reply}) {
+    const auto fits = [&](int64_t cents) {
+      return conversion::between(wide, narrow, "deposit", use)
+          .value()(encode("\x08" + encode(static_cast<uint64_t>(cents))))
+          .ok();
+    };
+    EXPECT_TRUE(fits(INT32_MIN) && fits(INT32_MAX));
+    EXPECT_FALSE(fits(INT32_MIN - 1L) || fits(INT32_MAX + 1L));
+  }
+  EXPECT_FALSE(conversion::check_covers(wide, narrow, "deposit").ok());
+}
+
 TEST_F(protobuf_schema_test, a_digest_depends_on_the_entries_of_a_map_and_not_on_their_order) {
   // Not by mutable_fields(): with ThreadSanitizer, a map has another layout than in libprotobuf.
   const auto entry = [](const std::string& key, int value) {

@@ -27,7 +27,7 @@ struct host_management {
   duration replace_after = std::chrono::minutes(10);
   // With `join`: so many new hosts found a cluster when they have met. 0: only `ctl init` does.
   size_t expect_hosts = 0;
-  // With `join`: a host that starts drained and without replicas ends its drain.
+  // With `join`: a host that is drained when it starts ends its drain.
   bool undrain_on_start = false;
 };
 
@@ -92,6 +92,12 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
 // with `scheduler.policy` it gets CAF's scheduler.
 struct host_config : caf::actor_system_config {
   host_config();
+
+  // CAF_MAIN calls these, and exits with 1 after an error, as if a restart could help. So for a
+  // wrong option of Troupe they exit the process themselves, with 2.
+  caf::error parse(int argc, char** argv);
+  caf::error parse(int argc, char** argv, const char* file);
+  using actor_system_config::parse;
 };
 
 }  // namespace troupe

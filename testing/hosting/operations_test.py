@@ -157,7 +157,8 @@ class OperationsTest(unittest.TestCase):
             # The port may be free at the next start.
             for flag, said, code in (
                     (f'http-address=127.0.0.1:{taken.getsockname()[1]}', 'in use', 1),
-                    ('skip-entries=7', 'GROUP:INDEX', 2), ('voter=false', 'not for a', 2)):
+                    ('skip-entries=7', 'GROUP:INDEX', 2), ('voter=false', 'not for a', 2),
+                    ('stop-delay=5', 'with a unit', 2), ('stop-dealy=5s', 'stop-dealy', 2)):
                 with self.subTest(flag):
                     host = depots.Host(self, 1, nodes.free_ports(3), f'--troupe.{flag}').start()
                     self.assertEqual(host.end(), code)

@@ -46,7 +46,8 @@ class Container:
         user = self._spec['securityContext']['runAsUser']
         script += ['for d in null urandom; do touch dev/$d; mount --bind /dev/$d dev/$d; done',
                    'mount -t proc proc proc', f'hostname {self._name}',
-                   f'exec /usr/sbin/chroot --userspec={user}:{user} . {shlex.join(self._command())}']
+                   f'exec /usr/sbin/chroot --userspec={user}:{user} . '
+                   + shlex.join(self._command())]
         with log.open('ab') as output:
             self._parent = subprocess.Popen(
                 ['nsenter', f'--net=/run/netns/{self._network}', 'unshare', '--mount', '--uts',

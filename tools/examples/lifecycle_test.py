@@ -165,6 +165,16 @@ class LifecycleTest(unittest.TestCase):
         ctl.do(others[0], 'drain', f'127.0.0.1:{last.raft_port}')
         last.await_readyz('is drained')
 
+    def test_a_host_that_was_drained_while_it_was_down_ends_that_with_undrain_on_start(self):
+        *others, last = self.cluster(4)
+        nodes.await_until('its replicas', lambda: json.loads(last.get('/status'))['groups'], 120)
+        last.kill()
+        ctl.do(others[0], 'drain', f'127.0.0.1:{last.raft_port}')
+        last.command.append('--troupe.undrain-on-start')
+        last.start()
+        last.await_log('has ended its drain')
+        last.await_readyz()
+
 
 if __name__ == '__main__':
     unittest.main()

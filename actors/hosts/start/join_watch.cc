@@ -23,7 +23,7 @@ class join_watch {
         system_servers_(host.servers_of(system_group)),
         scanner_(host.system(), options, how),
         rivalry_(options.join, founded_at),
-        may_undrain_(options.management.undrain_on_start && host_.replicas->all().empty()) {
+        may_undrain_(options.management.undrain_on_start) {
     host_.links->identity()->set_standing(rivalry_.standing());
   }
 

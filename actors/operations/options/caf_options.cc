@@ -1,10 +1,14 @@
 // The table's options on CAF's command line and in its configuration file.
 #include <algorithm>
+#include <cstdlib>
+#include <iostream>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "actors/operations/options/option_table.h"
 #include "actors/runtime/compat/options.h"
@@ -67,6 +71,26 @@ host_config::host_config() {
   runtime::run_quick_actors_in_loop_by_default(*this);
   runtime::set_low_latency(*this);
   add_options(custom_options_);
+}
+
+caf::error host_config::parse(int argc, char** argv) { return parse(argc, argv, nullptr); }
+
+// CAF's error does not always name the option, so each is tried alone.
+caf::error host_config::parse(int argc, char** argv, const char* file) {
+  auto why = compat::parse_command_line(*this, argc, argv, file);
+  for (int i = 1; why && i < argc; ++i) {
+    std::vector<std::string> words{argv[i]};
+    if (i + 1 < argc && argv[i + 1][0] != '-') words.emplace_back(argv[i + 1]);
+    if (!words[0].starts_with("--troupe.")) continue;
+    if (absl::StrContains(words[0], '=')) words.resize(1);
+    std::istringstream no_file;
+    if (!host_config().parse(words, no_file)) continue;
+    std::cerr << absl::CHexEscape(words[0])
+              << ": is no option, or its value has another form; a duration is a whole number with "
+                 "a unit, such as 5s or 1min\n";
+    std::_Exit(2);
+  }
+  return why;
 }
 
 // Programs may read an option from their config, so it has CAF's type where there is one.

@@ -177,7 +177,7 @@ std::vector<option> of_hosts(member_options& m) {
       {"replace_after", &m.management.replace_after,
        "with manage-hosts: replace a host or replica that is down for so long; at least 1s", hosts},
       {"undrain_on_start", &m.management.undrain_on_start,
-       "with join: a drained host that starts without replicas ends its drain", hosts},
+       "with join: a host that is drained when it starts ends its drain", hosts},
       {"entity_memory", &m.node.entity_memory,
        "refuse writes that add to the entities when those of this host take so much memory; 0: a "
        "third of what the machine, cgroup and rlimit allow",

@@ -104,6 +104,16 @@ std::string text_of_option(const caf::actor_system_config& config, const std::st
   return text_of_variable(name);
 }
 
+caf::error parse_command_line(caf::actor_system_config& config, int argc, char** argv,
+                              const char* file) {
+#if TROUPE_CAF_1
+  if (file != nullptr) config.config_file_path(file);
+  return config.parse(argc, argv);
+#else
+  return config.parse(argc, argv, file);
+#endif
+}
+
 std::string text_of_variable(const std::string& option) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): Troupe sets no variable
   const char* value = std::getenv(variable_of_option(option).c_str());

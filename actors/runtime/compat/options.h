@@ -19,6 +19,10 @@ template <class T>
 void add_typed_option(caf::config_option_set& options, const std::string& group,
                       const std::string& name, const std::string& help);
 
+// A null `file` is CAF's usual one.
+caf::error parse_command_line(caf::actor_system_config& config, int argc, char** argv,
+                              const char* file);
+
 // TROUPE_DATA_DIR for data-dir.
 std::string variable_of_option(std::string name);
 std::string text_of_variable(const std::string& option);

@@ -33,7 +33,7 @@ struct stock {
     return count;
   }
   int64_t on(const get& /*m*/, const troupe::entity_context& context) const {
-    return 100 * context.version() + context.type_version();
+    return static_cast<int64_t>(100 * context.version() + context.type_version());
   }
   void on(const troupe::response<square, Number>& /*r*/) {}
   friend auto inspect(auto& f, stock& s) { return TROUPE_FIELDS(f, s.count); }
@@ -45,10 +45,15 @@ struct versioned {
   using messages = troupe::types<>;
 };
 
-struct retired_counter : counter {
+struct retired_counter {
+  static constexpr size_t shard_count = 4;
   static constexpr const char* log_name = "samples::counter";
   using retired = troupe::whole_type;
-  using timers = troupe::types<plan>;
+  using messages = counter::messages;
+  using timers = counter::timers;
+  int64_t total = 0;
+  std::string padding;
+
   int64_t on(const add& m) { return total += m.n; }
   int64_t on(const get& /*m*/) const { return total; }
   static int64_t on(const plan& /*p*/) { return 0; }
@@ -179,8 +184,9 @@ TEST_F(rollout_test, a_retired_type_loses_its_entities_and_timers_and_then_its_c
   EXPECT_THAT(read("0"), EndsWith("is retired"));
   for (int step = 0; step < 3000 && stored_counters() != 0; ++step) pass(1);
   EXPECT_EQ(stored_counters(), 0U);
-  for (auto* replica : {&leader_, &follower_}) {
+  for (auto* replica : {&follower_, &leader_}) {
     ASSERT_EQ((restart<narrow_stock, dropped_counter>(*replica)), absl::OkStatus());
+    EXPECT_THAT(write(to("0", add{1})), EndsWith("is retired"));
     put_wide(1);
   }
   EXPECT_EQ(put_wide(0), "7");

@@ -238,7 +238,7 @@ std::string actor_machine::news_for(const client_report& report) const {
 // -- the whole state ------------------------------------------------------------------------------
 
 std::unique_ptr<snapshot_source> actor_machine::begin_snapshot() {
-  note_retirement();
+  note_snapshot();
   return snapshot_of(*state_, library_);
 }
 

@@ -15,9 +15,8 @@
 
 namespace troupe {
 
-std::string library_machine::refusal(std::string why, bool ends_with_rollout) {
-  return error_result(ends_with_rollout ? rollout_error(why)
-                                        : make_error(raft_errc::invalid, std::move(why)));
+std::string library_machine::refusal(const std::string& why, bool ends_with_rollout) {
+  return error_result(ends_with_rollout ? rollout_error(why) : make_error(raft_errc::invalid, why));
 }
 
 // The error for a message that needs a later machine version. The entry itself names that version,
@@ -252,13 +251,21 @@ absl::Status library_machine::restore(snapshot_source& from) {
 void library_machine::adopt(library_state loaded, log_index last) {
   library_ = std::move(loaded);
   if (library_.agreed) agenda_.checksum().follow(program_.types, library_.agreed->types);
-  context_.at = last;
+  context_.at = snapshot_at_ = last;
   command_envelope_.close();
 }
 
+void library_machine::note_snapshot() {
+  note_retirement();
+  snapshot_at_ = context_.at;
+}
+
+// A node that joins may have dropped a retired type that this program still has. So those entries
+// are purged as soon as a snapshot has them.
 log_index library_machine::unreadable_up_to() const {
   const bool lacks_type = library_.agreed && library_.agreed->retires_unknown_type(program_.types);
-  return log_index(lacks_type ? library_.retired_at : 0);
+  return log_index(lacks_type || library_.retired_at <= snapshot_at_.value ? library_.retired_at
+                                                                           : 0);
 }
 
 }  // namespace troupe

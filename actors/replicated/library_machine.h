@@ -59,10 +59,11 @@ class library_machine : public machine {
   // handled.
   bool apply_envelope(const own_entry& entry);
   void adopt(library_state loaded, log_index last);
-  void note_retirement(const pending_types* known = nullptr);
+  // Call it when a snapshot begins.
+  void note_snapshot();
   program_requirements requirements();
   std::string too_early(const message_entry& entry) const;
-  static std::string refusal(std::string why, bool ends_with_rollout = false);
+  static std::string refusal(const std::string& why, bool ends_with_rollout = false);
 
   const actor_description& program_;
   log_context context_;
@@ -74,6 +75,7 @@ class library_machine : public machine {
 
  private:
   void apply_one(std::string_view command);
+  void note_retirement(const pending_types* known = nullptr);
   void apply_decision(std::string_view payload);
   void name_life(uint64_t identity, std::string_view payload);
   bool answer(message_entry entry);
@@ -81,6 +83,7 @@ class library_machine : public machine {
   call_batches pending_calls(const wanted_calls& asked);
 
   open_envelope query_envelope_;
+  log_index snapshot_at_;  // of the last one that was made or loaded
 };
 
 }  // namespace troupe

@@ -32,7 +32,9 @@ struct two_disks {
   std::map<uint64_t, storage::memory_env> disks;
 };
 
-class retirement_test : protected two_disks, public actor_cluster_test {
+class retirement_test : protected two_disks,
+                        public actor_cluster_test,
+                        public testing::WithParamInterface<bool> {
  protected:
   // Starts node 1, which founds the cluster, or node 2. An earlier run of it is stopped.
   template <class T>
@@ -58,18 +60,19 @@ class retirement_test : protected two_disks, public actor_cluster_test {
   std::map<uint64_t, raft> running_;
 };
 
-TEST_F(retirement_test,
+TEST_P(retirement_test,
        a_node_that_joins_without_the_type_gets_a_snapshot_in_place_of_its_entries) {
   using retiring::add, retiring::twice;
   using both = types<add, twice>;
   const auto first = start<retiring::counter<both>>(1);
   ask(first, add{});
   EXPECT_EQ(ask(first, twice{}), "2");
-  EXPECT_EQ(ask(start<retiring::counter<both, types<twice>>>(1), twice{}),
-            "raft: retiring::twice is retired");
+  const auto second = start<retiring::counter<both, types<twice>>>(1);
+  EXPECT_EQ(ask(second, twice{}), "raft: retiring::twice is retired");
   ASSERT_EQ(got(running_.at(1).order(snapshot_now{node_id(1)})).code, raft_errc::none);
 
-  EXPECT_EQ(ask(start<retiring::counter<types<add>>>(1), add{}), "3");
+  EXPECT_EQ(GetParam() ? ask(start<retiring::counter<types<add>>>(1), add{}) : ask(second, add{}),
+            "3");
   const auto joined = start<retiring::counter<types<add>>>(2);
   const change_members promote{
       {{core::member_change::kind::add_voters, {{node_id(2), {"in-process:2"}}}, {}}}};
@@ -78,6 +81,8 @@ TEST_F(retirement_test,
   pass(std::chrono::seconds(10));
   EXPECT_EQ(running_.at(2).metrics().failure_text, "");
 }
+
+INSTANTIATE_TEST_SUITE_P(leader_has_dropped_it, retirement_test, testing::Bool());
 
 }  // namespace
 }  // namespace troupe

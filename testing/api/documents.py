@@ -16,8 +16,8 @@ _TEXTS = {None: ['', 'a b', 'a+&=%', 'null', 'true', '"', '\u00e4\0'],
           'date-time': ['2030-01-31T12:00:00Z', '1969-07-20T21:17:40.5+01:00'],
           'duration': ['PT0S', 'P2W', 'P1DT2H30M']}
 # They take the place of a part of a value. None is a number in a string, which the manual allows.
-_STRANGERS = [None, True, -1, 128, 2**15, 2**33, 2**63, 2**64, 0.5, 1e300, 'x', 'slow', 'PT0S', [],
-              [1, 1], [True] * 3, {}, {'x': 1}, {'0': 1, 'f1': 'box'}]
+_STRANGERS: list[Any] = [None, True, -1, 128, 2**15, 2**33, 2**63, 2**64, 0.5, 1e300, 'x', 'slow',
+                         'PT0S', [], [1, 1], [True] * 3, {}, {'x': 1}, {'0': 1, 'f1': 'box'}]
 
 
 def _range_of(schema: Schema) -> tuple[Any, Any]:
@@ -94,7 +94,7 @@ class Document:
             return [self.make(s['items'], depth + 1) for _ in range(count)]
         if s['type'] == 'object':
             return self._make_object(s, depth)
-        return choice(_TEXTS[s.get('format')] if s['type'] == 'string' else [False, True])
+        return choice(_TEXTS[s.get('format')]) if s['type'] == 'string' else choice([False, True])
 
     def _make_object(self, s: Schema, depth: int) -> dict[str, Any]:
         values = s.get('additionalProperties')

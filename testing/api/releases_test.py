@@ -28,8 +28,8 @@ def start(test, release, count):
 
 
 def ctl(host, *words):
-    return subprocess.run([nodes.CTL, f'--node=127.0.0.1:{host.raft_port}', '--timeout=60s', *words],
-                          capture_output=True, text=True, check=False)
+    command = [nodes.CTL, f'--node=127.0.0.1:{host.raft_port}', '--timeout=60s', *words]
+    return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
 def restart(host, release):
@@ -64,7 +64,7 @@ class ReleasesTest(unittest.TestCase):
             nodes.await_until(f'503 for {request}', lambda h=host: h.call(*request)[0] == 503, 5)
             self.await_status(503, host, *request)
 
-    def test_a_client_of_the_first_release_works_through_a_rename_a_removal_and_a_wider_number(self):
+    def test_a_client_of_the_first_release_works_through_a_rename_a_removal_and_a_widening(self):
         three = start(self, 'first', 3)
         document = pathlib.Path(nodes.make_dir(), 'openapi.json')
         document.write_text(json.dumps(three[0].call('/openapi.json', method='GET')[1]), 'utf-8')
@@ -83,7 +83,7 @@ class ReleasesTest(unittest.TestCase):
                                   ('widened', [('/purchase/bob/add', LARGE)])):
             await_rounds()
             code, said = check(release, f'127.0.0.1:{three[0].raft_port}')
-            self.assertEqual((code, 'a number is int64' in said), (0, release == 'widened'), said)
+            self.assertEqual((code, '`cents` is int64' in said), (0, release == 'widened'), said)
             for host in three:
                 restart(host, release)
                 await_rounds()
@@ -106,6 +106,9 @@ class ReleasesTest(unittest.TestCase):
             self.assertEqual(self.await_status(200, host, '/order/add', {'cents': 1}), cents)
             self.assertEqual(host.call('/order/add', {'sense': 1})[0], 400)
             self.assertEqual(host.call('/order/subtract')[0], 404)
+        three[0].kill()
+        self.assertEqual(three[1].call('/order/due_date', DATE)[0], 503)
+        three[0].start().await_api()
         for host in three[1:]:
             restart(host, 'widened_actor')
             self.assertIn(three[0].call('/order/due_date', DATE)[0], (200, 503))

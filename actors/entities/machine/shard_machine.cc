@@ -110,7 +110,7 @@ void shard_machine::begin_new_cluster(log_index last) {
 }
 
 std::unique_ptr<snapshot_source> shard_machine::begin_snapshot() {
-  note_retirement();
+  note_snapshot();
   return snapshot_layout::with_own_stream(library_, program_.types, save_content(store_.content()));
 }
 

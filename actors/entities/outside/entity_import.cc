@@ -76,6 +76,8 @@ class parsed_line {
     json timers = take_member(object, "timers"), tasks = take_member(object, "tasks");
     TROUPE_TRY_LET(const auto members, read_members<line_members>(object));
     TROUPE_TRY_LET(outcome.entity.type, program_.type_named(members.type));
+    if (program_.at(outcome.entity.type).retired_listing != 0)
+      return wrong_line(members.type, " is retired, so leave its lines out");
     TROUPE_TRY(status_of_error(check_own_key(members.key, store_.group(), program_.shard_count())));
     outcome.entity.key = members.key;
     last_id = members.last_id;

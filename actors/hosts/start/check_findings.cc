@@ -18,20 +18,19 @@ absl::StatusOr<std::string> check_findings::result_for(const std::string& checke
   return absl::FailedPreconditionError(text);
 }
 
-std::string with_advice(std::string refusal) {
+std::string advice_for(const std::string& refusal) {
   if (absl::StrContains(refusal, ": it has no such ") ||
       absl::StrContains(refusal, "no message in common"))
-    refusal +=
-        "\nIf a message or an entity was renamed, give it `static constexpr std::array "
-        "former_names{\"OLD::NAME\"};`. If it is to go, retire it in a release before this one";
-  else if (absl::StrContains(refusal, "field ") &&
-           (absl::EndsWith(refusal, " is missing") ||
-            absl::StrContains(refusal, "written at position")))
-    refusal +=
-        "\nA field keeps its place. To remove one, make it a local variable of `inspect`, and "
-        "write "
-        "`troupe::removed_field(f, NAME);`";
-  return refusal;
+    return "If a message or an entity was renamed, give it `static constexpr std::array "
+           "former_names{\"NAME\"};`, with its old name and namespace. The name of an entity's "
+           "message is ENTITY/MESSAGE above. If it is to go, retire it in a release before this "
+           "one.\n";
+  if (absl::StrContains(refusal, "field ") &&
+      (absl::EndsWith(refusal, " is missing") || absl::StrContains(refusal, "written at position")))
+    return "A field keeps its place. To remove one, make it a local variable of `inspect`, and "
+           "write "
+           "`troupe::removed_field(f, NAME);`.\n";
+  return "";
 }
 
 }  // namespace troupe

@@ -20,7 +20,7 @@ class check_findings {
   std::set<std::string> refusals_, warnings_;
 };
 
-// Adds to the refusal of a type what the program may have meant to declare.
-std::string with_advice(std::string refusal);
+// A line about what the program may have meant to declare; empty if the refusal is of another kind.
+std::string advice_for(const std::string& refusal);
 
 }  // namespace troupe

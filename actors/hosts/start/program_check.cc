@@ -320,12 +320,16 @@ absl::StatusOr<std::string> check_host_program(caf::actor_system& system,
 // The program's actors may run already, so no destructor is called.
 void exit_with(const absl::StatusOr<std::string>& checked) {
   const bool is_unfit = absl::IsFailedPrecondition(checked.status());
-  const auto line = checked.ok()
-                        ? absl::StrCat("this program can run on the data of ", *checked, "\n")
-                        : absl::StrCat(is_unfit ? "refused: " : "cannot check: ",
-                                       with_advice(std::string(checked.status().message())), "\n");
+  const auto line =
+      checked.ok()
+          ? absl::StrCat("this program can run on the data of ", *checked, "\n")
+          : absl::StrCat(is_unfit ? "refused: " : "cannot check: ", checked.status().message(),
+                         "\n");
   static_cast<void>(std::fputs(line.c_str(), stdout));
   static_cast<void>(std::fflush(nullptr));
+  if (is_unfit)
+    static_cast<void>(
+        std::fputs(advice_for(std::string(checked.status().message())).c_str(), stderr));
   std::_Exit(checked.ok() ? 0 : is_unfit ? 1 : 2);
 }
 

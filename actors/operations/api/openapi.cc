@@ -52,7 +52,7 @@ class operation_ids {
   }
 
   std::string make(const api_operation& o, const std::string& suffix = "") {
-    const auto wanted = plain_id(o) + suffix;
+    auto wanted = plain_id(o) + suffix;
     if (suffix.empty() && unused_.erase(wanted) != 0) return wanted;
     auto id = wanted;
     for (int n = 2; !taken_.insert(id).second; ++n) id = absl::StrCat(wanted, "_", n);

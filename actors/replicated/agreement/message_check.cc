@@ -19,6 +19,7 @@ absl::Status message_check::at_all(const message_entry& entry) const {
   if (!is_as_own(entry.id)) TROUPE_TRY(at_leader(entry));
   for (size_t i = 0; i < to_others_.size(); ++i) {
     const auto& m = members_->others()[i];
+    if (m.types.find(entry.id) == nullptr) TROUPE_TRY(check_not_retired(entry.id));
     if (const auto there = at_member(m.types, to_others_[i], entry); !there.ok())
       return absl::UnavailableError(
           absl::StrCat("node ", m.id.value, " cannot read ", there.message()));
@@ -26,12 +27,11 @@ absl::Status message_check::at_all(const message_entry& entry) const {
   return absl::OkStatus();
 }
 
-absl::Status message_check::refusal_of_unknown(type_hash id) const {
-  if (const auto* agreed = members_->agreed(); agreed != nullptr && agreed->retired.contains(id))
-    return absl::FailedPreconditionError(codec::printable_name(agreed->retired.at(id)) +
-                                         " is retired");
-  return absl::UnavailableError(
-      absl::StrCat("the leader has no handler for message ", absl::Hex(id, absl::kZeroPad8)));
+absl::Status message_check::check_not_retired(type_hash id) const {
+  const auto* agreed = members_->agreed();
+  if (agreed == nullptr || !agreed->retired.contains(id)) return absl::OkStatus();
+  return absl::FailedPreconditionError(codec::printable_name(agreed->retired.at(id)) +
+                                       " is retired");
 }
 
 // A member that does not describe its types is assumed to have the leader's. Such a member converts
@@ -39,7 +39,11 @@ absl::Status message_check::refusal_of_unknown(type_hash id) const {
 absl::Status message_check::at_leader(const message_entry& entry) const {
   const auto* own = own_->types.find_handled(entry.id);
   if (own == nullptr && entry.since) return absl::OkStatus();
-  if (own == nullptr) return refusal_of_unknown(entry.id);
+  if (own == nullptr) {
+    TROUPE_TRY(check_not_retired(entry.id));
+    return absl::UnavailableError(absl::StrCat("the leader has no handler for message ",
+                                               absl::Hex(entry.id, absl::kZeroPad8)));
+  }
   auto body = absl::StatusOr<std::string>(std::string(entry.body));
   if (!to_own_.keeps(entry.id)) body = to_own_.convert(entry.id, entry.body);
   if (!body.ok())

@@ -23,7 +23,7 @@ class message_check {
   absl::Status at_all(const message_entry& entry) const;
 
  private:
-  absl::Status refusal_of_unknown(type_hash id) const;
+  absl::Status check_not_retired(type_hash id) const;
   bool is_described(type_hash id) const { return as_own_.contains(id); }
   absl::Status at_member(const program_types& types, const translator& to_member,
                          const message_entry& entry) const;

@@ -87,7 +87,7 @@ void review_retired_entities(const program_types& before, const program_types& n
 // Protobuf knows a field by its number, and has no way to declare a former name.
 void review_protobuf_names(const program_types& before, const program_types& now, review& into) {
   for_each_changed_type(before, now, [&](const auto& /*name*/, const schema& a, const schema& b) {
-    for (const auto& [old_type, type] : codec::counterparts_in(a, b))
+    for (const auto& [old_type, type, field] : codec::counterparts_in(a, b))
       for (const auto& [former, name] : changes_between(old_type.message, type.message).new_names)
         into.warnings.push_back(absl::StrCat(type.detail, ": `", name, "` gets the values of `",
                                              codec::printable_name(former),
@@ -105,7 +105,7 @@ void review_wider_numbers(const program_types& before, const program_types& now,
   std::string widened;
   for_each_changed_type(
       before, now, [&](const std::string& name, const schema& a, const schema& b) {
-        for (const auto& [old_type, type] : codec::counterparts_in(a, b))
+        for (const auto& [old_type, type, field] : codec::counterparts_in(a, b))
           if (is_wider_type(old_type, type) && (widened.empty() || name.size() < widened.size()))
             widened = name;
       });

@@ -98,7 +98,7 @@ TEST(release_review_test, it_names_what_is_new_in_a_result) {
               ElementsAre(EndsWith("in the request, field 2 (at) is required"),
                           EndsWith("in the result, the field `delay` is gone")));
   EXPECT_THAT((warnings<first, shelf<plain<int64_t, more_steps>>>()),
-              ElementsAre(EndsWith("a number is int64, and no longer int32"),
+              ElementsAre(EndsWith("`count` is int64, and no longer int32"),
                           EndsWith("it may have the enumerator `shipped`")));
   EXPECT_THAT((warnings<first, shelf<plain<>, int32_t, true, true>>()),
               ElementsAre(EndsWith("dates and durations have another form")));

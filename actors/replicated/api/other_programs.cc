@@ -13,35 +13,39 @@ namespace {
 
 // A member that is down delays a refusal by this much.
 constexpr std::chrono::milliseconds member_timeout(500);
-// For how long the members are not asked again, and for how long a program counts whose member may
-// only be busy or restarting.
-constexpr std::chrono::milliseconds answer_lifetime(500), program_lifetime(10'000);
+// The members are not asked again for so long.
+constexpr std::chrono::milliseconds answer_lifetime(500);
 
 api_refuser refuser_with(caf::actor_system& system, other_programs::descriptions own,
-                         std::function<other_programs::descriptions()> find) {
+                         std::function<other_programs::survey()> find) {
   return std::bind_front(&other_programs::refuse,
                          std::make_shared<other_programs>(system, std::move(own), std::move(find)));
 }
 
-other_programs::descriptions ask_members(const peer_actor& server) {
+other_programs::survey ask_members(const peer_actor& server) {
   const auto status_of = [&](node_id id) {
     return ask_any_server<status>(
         server.home_system(), [&] { return std::vector{server}; }, status_request{id},
         member_timeout, member_timeout, [](const status& /*any*/) { return true; });
   };
-  other_programs::descriptions found;
+  other_programs::survey found;
   const auto own = status_of({}).value_or(status());
-  for (const auto& [id, member] : own.members.nodes())
-    if (const auto other = status_of(id);
-        other && other->machine.description != own.machine.description)
-      found.emplace("", other->machine.description);
+  for (const auto& [id, member] : own.members.nodes()) {
+    auto& described = found[id];
+    if (const auto other = status_of(id))
+      described.emplace().emplace("", other->machine.description);
+  }
   return found;
 }
 
-other_programs::descriptions ask_hosts(const planning::host_parts& host) {
-  other_programs::descriptions found;
-  for (const auto& [id, reply] : host.admin(member_timeout).look_for(only_programs).replies)
-    for (const auto& kind : reply.kinds()) found.emplace(kind.name(), kind.description());
+other_programs::survey ask_hosts(const planning::host_parts& host) {
+  other_programs::survey found;
+  auto admin = host.admin(member_timeout);
+  for (const auto& [id, reply] : admin.look_for(only_programs).replies) {
+    auto& described = found[id].emplace();
+    for (const auto& kind : reply.kinds()) described.emplace(kind.name(), kind.description());
+  }
+  for (const auto& [id, address] : admin.known()) found.try_emplace(id);
   return found;
 }
 
@@ -99,20 +103,26 @@ void other_programs::answer_all() {
     if (requests.empty()) return;
     lock.unlock();
     for (auto& r : requests)
-      r.respond(is_known(r) ? api_error(503,
-                                        "only the program of another host takes this request; try "
-                                        "again after the upgrade")
-                            : std::move(r.refusal));
+      r.respond(
+          is_known(r)
+              ? api_error(503,
+                          "the hosts run different programs, and only another takes this request")
+              : std::move(r.refusal));
   }
 }
 
-// Hosts may have different kinds for good, so only those of this host count.
+// A member that is down still has its program. Hosts may have different kinds for good, so only
+// those of this host count.
 other_programs::known_messages other_programs::find_known() {
-  for (const auto& other : find_()) last_seen_[other] = clock::now();
-  std::erase_if(last_seen_,
-                [](const auto& seen) { return seen.second + program_lifetime < clock::now(); });
+  auto members = find_();
+  descriptions all;
+  for (auto& [id, described] : members) {
+    if (!described) described = std::move(members_[id]);
+    if (described) all.insert(described->begin(), described->end());
+  }
+  members_ = std::move(members);
   known_messages found;
-  for (const auto& [other, seen] : last_seen_) {
+  for (const auto& other : all) {
     const auto own = own_.lower_bound({other.first, ""});
     if (own == own_.end() || own->first != other.first || *own == other) continue;
     const auto theirs = program_types::parse(other.second),

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,11 +25,14 @@ class other_programs : public std::enable_shared_from_this<other_programs> {
   // Pairs of a kind of groups, which is empty for a plain node, and a description.
   using descriptions = std::set<std::pair<std::string, std::string>>;
 
+  // All members, with nothing for one that has not answered.
+  using survey = std::map<node_id, std::optional<descriptions>>;
+
   static api_refuser refuser_of(const group_host& host);
   static api_refuser refuser_of(const raft& node, const std::string& description);
 
   // `find` may block.
-  other_programs(caf::actor_system& system, descriptions own, std::function<descriptions()> find)
+  other_programs(caf::actor_system& system, descriptions own, std::function<survey()> find)
       : system_(system), own_(std::move(own)), find_(std::move(find)) {}
 
   void refuse(const api_request& request, http::reply refusal, http::responder respond);
@@ -56,15 +60,15 @@ class other_programs : public std::enable_shared_from_this<other_programs> {
 
   caf::actor_system& system_;
   const descriptions own_;
-  const std::function<descriptions()> find_;
+  const std::function<survey()> find_;
 
   std::mutex mutex_;
   std::vector<waiting_request> waiting_;
   size_t waiting_bytes_ = 0;
   clock::time_point is_alone_until_;  // no other program was found just before
   bool is_answering_ = false;         // a thread runs answer_all, and only that uses the rest
-  std::map<descriptions::value_type, clock::time_point> last_seen_;
-  known_messages known_;  // by type and message, as in a path
+  survey members_;                    // each with its last answer
+  known_messages known_;              // by type and message, as in a path
   clock::time_point known_until_;
 };
 

@@ -17,27 +17,28 @@ class break_finder {
       : before_(before), now_(now), is_result_(is_result) {}
 
   std::vector<std::string> find() && {
-    for (const auto& [before, now] : counterparts_in(before_, now_)) compare(before, now);
+    for (const auto& [before, now, field] : counterparts_in(before_, now_))
+      compare(before, now, field.empty() ? "the value" : "`" + field + "`");
     return {found_.begin(), found_.end()};
   }
 
  private:
-  void compare(const type& before, const type& now) {
+  void compare(const type& before, const type& now, const std::string& place) {
     const auto form = form_of(now_, now);
     if (form != form_of(before_, before)) {
       if (form == json_form::object)
-        add("a struct is an object, and no longer an array");
+        add("$0 is an object, and no longer an array", place);
       else if (form == json_form::tuple)
-        add("a struct is an array, and no longer an object");
+        add("$0 is an array, and no longer an object", place);
       else
-        add("a value has another form");
+        add("$0 has another form", place);
       return;
     }
     if (form == json_form::object) compare_fields(before, now);
     if (form == json_form::variant) compare_alternatives(before, now);
     if (!is_result_ && now.what == schema::kind::structure) compare_missing_fields(before, now);
     if (is_result_ && now.what < schema::kind::text && now.size > before.size)
-      add("a number is $0, and no longer $1", text_of(now), text_of(before));
+      add("$0 is $1, and no longer $2", place, text_of(now), text_of(before));
     compare_enumerators(before, now);
   }
 

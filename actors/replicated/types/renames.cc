@@ -62,7 +62,7 @@ void add_enumerator_findings(const schema::type& before, const schema::type& now
 // An enum cannot declare a former name of its own, so it may have any as an alternative.
 findings findings_in(const schema& old_schema, const schema& new_schema) {
   findings found;
-  for (const auto& [before, now] : codec::counterparts_in(old_schema, new_schema)) {
+  for (const auto& [before, now, field] : codec::counterparts_in(old_schema, new_schema)) {
     if (new_schema.is_optional(now)) continue;
     add_enumerator_findings(before, now, found);
     for (size_t i = 0; i < std::min(before.parts.size(), now.parts.size()); ++i)

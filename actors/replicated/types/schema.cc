@@ -109,9 +109,12 @@ std::vector<counterparts> counterparts_in(const schema& before, const schema& no
     const auto &old_parts = found[next].before.parts, &new_parts = found[next].now.parts;
     for (size_t i = 0; i < std::min(old_parts.size(), new_parts.size()); ++i) {
       const auto &a = before.types[old_parts[i].type], &b = now.types[new_parts[i].type];
+      const bool is_named =
+          found[next].now.what == schema::kind::structure && !new_parts[i].name.empty();
+      const auto field = is_named ? new_parts[i].name : found[next].field;
       const bool is_of_one_kind = a.what == b.what || std::max(a.what, b.what) < schema::kind::text;
       if (is_of_one_kind && seen.emplace(old_parts[i].type, new_parts[i].type).second)
-        found.push_back({a, b});
+        found.push_back({a, b, field});
     }
   }
   return found;

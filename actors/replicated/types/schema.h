@@ -90,6 +90,7 @@ struct schema {
 // The types at the same places of two versions of a schema, as far as they are of one kind.
 struct counterparts {
   const schema::type &before, &now;
+  std::string field = {};  // the name of the innermost one that has them, if any
 };
 std::vector<counterparts> counterparts_in(const schema& before, const schema& now);
 

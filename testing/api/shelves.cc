@@ -115,7 +115,7 @@ struct vault {
 }  // namespace store
 
 TROUPE_MESSAGE_TYPES(200, store::put, store::look, store::parcel, store::tag, store::restock,
-                     store::clear, store::look_get);
+                     store::clear, store::look_get, store::part, store::unit);
 
 void caf_main(caf::actor_system& system, const troupe::host_config& config) {
   using namespace troupe;

@@ -8,6 +8,7 @@
 #include "actors/operations/service/stop_signals.h"
 #include "actors/service.h"
 #include "caf/actor.hpp"
+#include "proto/ids.h"
 
 namespace troupe::service {
 

@@ -96,6 +96,7 @@ struct host_config : caf::actor_system_config {
   // CAF_MAIN calls these, and exits with 1 after an error, as if a restart could help. So for a
   // wrong option of Troupe they exit the process themselves, with 2.
   caf::error parse(int argc, char** argv);
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): CAF's is not virtual
   caf::error parse(int argc, char** argv, const char* file);
   using actor_system_config::parse;
 };

@@ -42,6 +42,13 @@ json body_with(const std::string& schema, const char* description) {
   return body;
 }
 
+// Returns the first of WANTED, WANTED_2, WANTED_3 and so on that is not taken, and takes it.
+std::string take_unique_name(const std::string& wanted, std::set<std::string>& taken) {
+  auto name = wanted;
+  for (int n = 2; !taken.insert(name).second; ++n) name = absl::StrCat(wanted, "_", n);
+  return name;
+}
+
 // TYPE_MESSAGE, with a number if it is taken: order/item_count and order_item/count would share
 // one.
 class operation_ids {
@@ -54,9 +61,7 @@ class operation_ids {
   std::string make(const api_operation& o, const std::string& suffix = "") {
     auto wanted = plain_id(o) + suffix;
     if (suffix.empty() && unused_.erase(wanted) != 0) return wanted;
-    auto id = wanted;
-    for (int n = 2; !taken_.insert(id).second; ++n) id = absl::StrCat(wanted, "_", n);
-    return id;
+    return take_unique_name(wanted, taken_);
   }
 
  private:
@@ -106,10 +111,7 @@ std::string with_plain_names(const json& document) {
   for (const auto& schema : document["components"]["schemas"].items()) {
     const auto end = schema.key().find('#');
     if (end == std::string::npos) continue;
-    auto name = schema.key().substr(0, end);
-    for (int n = 2; !taken.insert(name).second; ++n)
-      name = absl::StrCat(schema.key().substr(0, end), "_", n);
-    renamed.emplace_back(schema.key(), name);
+    renamed.emplace_back(schema.key(), take_unique_name(schema.key().substr(0, end), taken));
   }
   return absl::StrReplaceAll(document.dump(2, ' ', false, json::error_handler_t::replace), renamed);
 }

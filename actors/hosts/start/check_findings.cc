@@ -28,8 +28,7 @@ std::string advice_for(const std::string& refusal) {
   if (absl::StrContains(refusal, "field ") &&
       (absl::EndsWith(refusal, " is missing") || absl::StrContains(refusal, "written at position")))
     return "A field keeps its place. To remove one, make it a local variable of `inspect`, and "
-           "write "
-           "`troupe::removed_field(f, NAME);`.\n";
+           "write `troupe::removed_field(f, NAME);`.\n";
   return "";
 }
 

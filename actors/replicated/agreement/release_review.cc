@@ -102,6 +102,7 @@ bool is_wider_type(const schema::type& before, const schema::type& now) {
 
 void review_wider_numbers(const program_types& before, const program_types& now, review& into) {
   const bool reads_wider_numbers = before.public_forms.has_value();
+  if (reads_wider_numbers) return;
   std::string widened;
   for_each_changed_type(
       before, now, [&](const std::string& name, const schema& a, const schema& b) {
@@ -109,13 +110,12 @@ void review_wider_numbers(const program_types& before, const program_types& now,
           if (is_wider_type(old_type, type) && (widened.empty() || name.size() < widened.size()))
             widened = name;
       });
-  if (reads_wider_numbers || widened.empty()) return;
+  if (widened.empty()) return;
   into.refusals.push_back(
       widened +
       ": it has a wider number, which members with Troupe 0.6.0 or earlier cannot read, so this "
       "release cannot be rolled out host by host. First roll out the old types with this Troupe, "
-      "or "
-      "stop all members for the change");
+      "or stop all members for the change");
 }
 
 }  // namespace

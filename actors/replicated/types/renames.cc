@@ -38,8 +38,8 @@ void add_alternative_findings(const schema::part& before, const schema::part& no
     return;
   into.push_back(
       absl::Substitute("`$1` has the place of the alternative `$0`. If it is the same one, give it "
-                       "`static constexpr "
-                       "std::array former_names{\"$0\"};`. Otherwise keep `$0`, and append `$1`",
+                       "`static constexpr std::array former_names{\"$0\"};`. Otherwise keep `$0`, "
+                       "and append `$1`",
                        printable_name(before.name), now.name));
 }
 

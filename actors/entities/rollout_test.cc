@@ -91,14 +91,17 @@ class rollout_test : public outcomes_test {
   std::string send(M m, const std::string& key = "") {
     using request = request_to<E, M>;
     const auto& type = codec::description_of<request>();
-    const used_types used{{id_of<request>(), {type.schema}}};
+    const auto& result = shard_description<E>().types.messages.at(id_of<request>()).result;
+    const used_types used{{id_of<request>(), {type.schema, codec::hash_of(result)}}},
+        results{{id_of<request>(), {result}}};
     auto entry = to<E>("a", std::move(m));
     const auto fingerprint =
         codec::hash_of_value(type.with_cpp_names, parse_entry(entry).value().body);
     if (!key.empty())
       entry = bytes_of(
           {own_request::idempotent{}, codec::encode(idempotent_request{key, fingerprint, entry})});
-    const auto envelope = codec::encode(types_envelope{.types = codec::encode(used)});
+    const auto envelope = codec::encode(
+        types_envelope{.types = codec::encode(used), .target = codec::encode(results)});
     return write_all({bytes_of({own_request::types{1}, envelope}), entry}).back();
   }
   std::string put_wide(int64_t count) { return send<wide_stock>(put<int64_t>{count}); }
@@ -130,6 +133,24 @@ TEST_F(rollout_test, a_write_has_no_effect_while_a_member_could_not_pass_its_res
   EXPECT_THAT(send<wide_stock>(square{}), HasSubstr("node 2 cannot read the result of stock/"));
   ASSERT_TRUE(restart<wide_stock>(follower_).ok());
   EXPECT_EQ(send<wide_stock>(square{}), "10000000000");
+}
+
+TEST_F(rollout_test,
+       a_write_has_no_effect_if_a_sender_that_is_no_member_could_not_read_its_result) {
+  ASSERT_TRUE(restart<wide_stock>(leader_).ok() && restart<wide_stock>(follower_).ok());
+  put_wide(3);
+  EXPECT_EQ(send<narrow_stock>(square{}), "9");
+  put_wide(100'000);
+  EXPECT_THAT(send<narrow_stock>(square{}),
+              testing::AllOf(HasSubstr("the sender cannot read"), waits_for_upgrade));
+}
+
+TEST_F(rollout_test, a_refusal_says_what_to_declare_for_a_lost_type_of_entity) {
+  for (auto* replica : {&leader_, &follower_})
+    ASSERT_TRUE((restart<narrow_stock, counter>(*replica).ok()));
+  write(to("a", add{1}));
+  EXPECT_THAT(std::string(restart<narrow_stock>(leader_).message()),
+              HasSubstr(R"(former_names{"samples::counter"})"));
 }
 
 TEST_F(rollout_test, a_response_waits_for_a_leader_that_can_read_its_result) {

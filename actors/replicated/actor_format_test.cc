@@ -151,7 +151,7 @@ TEST_F(actor_format_test,
   const std::string why = "add: field 2 (times) is missing";
   EXPECT_EQ(refused.why,
             "the new quorum needs node 4, which is refused: its program cannot read " + why);
-  EXPECT_TRUE(c_.nodes[3].metrics().failure_text.ends_with(why));
+  EXPECT_NE(c_.nodes[3].metrics().failure_text.find(why), std::string::npos);
   EXPECT_EQ(c_.leader().metrics().machine.problem,
             "node 4 is refused: its program cannot read " + why);
   EXPECT_EQ(ask(handle, newer_add{5, 2}), "15");

@@ -178,7 +178,7 @@ absl::StatusOr<std::string> convert_state(std::string bytes, uint64_t omitted_fi
 absl::Status adopt_library(library_state& library, const program_types& written,
                            const actor_description& program) {
   const auto& own = program.types;
-  if (own.is_other_than(written)) return own.can_read(written);
+  if (own.is_other_than(written)) return with_advice(own.can_read(written), written, own);
   if (library.agreed) TROUPE_TRY(check_program(program, *library.agreed));
   for (const auto& finding : undeclared_renames(written, own)) mistakes::log(finding);
   library.loaded_from = written.bytes();

@@ -103,9 +103,10 @@ TEST(actor_snapshot_test, a_snapshot_of_release_0_3_0_loads_with_its_timer_and_i
 TEST(actor_snapshot_test, another_programs_snapshot_is_refused_although_its_fields_fit) {
   const auto status =
       machine_of<stored::stranger>()->restore(*machine_of<stored::small_tally>()->begin_snapshot());
-  EXPECT_EQ(status.message(),
-            "this program cannot read the snapshot: it is of another program: tally has no "
-            "message in common with stored::stranger");
+  EXPECT_TRUE(std::string(status.message())
+                  .starts_with("this program cannot read the snapshot: it is of another program: "
+                               "tally has no message in common with stored::stranger. If `"))
+      << status;
 }
 
 TEST(actor_snapshot_test, a_state_that_is_too_deep_to_load_gets_no_snapshot) {

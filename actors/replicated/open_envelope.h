@@ -28,11 +28,13 @@ class open_envelope {
   // expects, so that the sender can convert them, and the founding id, by which it notices a new
   // life.
   const std::string& answer() const { return answer_; }
+  // Converts this program's results to those that the sender has described.
+  const translator& to_sender() const { return to_sender_; }
 
  private:
   types_envelope content_;
   uint64_t count_ = 0, founding_ = 0;
-  translator to_own_;
+  translator to_own_, to_sender_;
   std::string answer_;
 };
 

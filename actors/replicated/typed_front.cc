@@ -19,6 +19,8 @@ class typed_bundles final : public bundle_wrapper {
                 const front::options& o)
       : own_(program.types),
         session_(o.session),
+        takes_any_result_(o.takes_any_result),
+        describes_results_(program.is_shard && !o.takes_any_result),
         client_timeout_ms_(program.client_timeout / std::chrono::milliseconds(1)) {
     if (o.has_notices)
       agent_.emplace(self, program, o.session, server_rotation(o.servers, o.find_servers),
@@ -33,14 +35,19 @@ class typed_bundles final : public bundle_wrapper {
       if (agent_) made.senders.push_back(call.sender);
     }
     if (ids != ids_) {
-      used_types used;
-      for (const auto id : ids)
-        if (const auto* type = own_.find(id))
-          used[id] = {type->schema, codec::hash_of(type->result)};
+      used_types used, results;
+      for (const auto id : ids) {
+        const auto* type = own_.find(id);
+        if (type == nullptr) continue;
+        used[id] = {type->schema, codec::hash_of(type->result)};
+        results[id] = {type->result};
+      }
       types_ = codec::encode(used);
+      result_types_ = describes_results_ ? codec::encode(results) : "";
       ids_ = std::move(ids);
     }
     made.types = types_;
+    made.target = result_types_;
     made.client_timeout_ms = client_timeout_ms_;
     return bytes_of({own_request::types{messages.size()}, codec::encode(made)});
   }
@@ -52,8 +59,9 @@ class typed_bundles final : public bundle_wrapper {
     frames converted;
     for (const auto result : results) {
       if (converted.size() == messages.size()) break;
-      const auto own = to_own->convert_result(messages[converted.size()].kind->type, result);
-      converted.add(own.ok() ? *own : unreadable(own.status()));
+      const auto& kind = *messages[converted.size()].kind;
+      const auto own = to_own->convert_result(kind.type, result);
+      converted.add(own.ok() ? *own : unreadable(kind, result, own.status()));
     }
     return converted;
   }
@@ -93,37 +101,57 @@ class typed_bundles final : public bundle_wrapper {
   struct envelope_answer {
     std::string bytes;
     uint64_t life = 0;
+    used_types results = {};                // those that differ from this program's
     std::optional<translator> to_own = {};  // nothing: the results need no conversion
   };
 
   const envelope_answer& decode_answer(std::string_view bytes) {
     if (bytes == answer_.bytes) return answer_;
     const auto decoded = value_in_result<types_envelope>(bytes).value_or(types_envelope());
-    answer_ = {std::string(bytes), decoded.source};
+    answer_ = {std::string(bytes), decoded.source,
+               codec::decode<used_types>(decoded.types).value_or(used_types())};
     if (!decoded.types.empty())
       answer_.to_own.emplace(decoded.types, own_, translator::part::client_result);
     return answer_;
   }
 
-  static std::string unreadable(const absl::Status& why) {
+  std::string unreadable(const request_kind& kind, std::string_view result,
+                         const absl::Status& why) const {
+    if (takes_any_result_)
+      return foreign_result{answer_.results.at(kind.type).schema, std::string(result)}.bytes();
+    const auto text = absl::StrCat("this program cannot read ", why.message());
     return error_result(
-        make_error(raft_errc::outcome_unknown,
-                   absl::StrCat("it was handled, but this program cannot read ", why.message())));
+        kind.is_read ? rollout_error(text)
+                     : make_error(raft_errc::outcome_unknown, "it was handled, but " + text));
   }
 
   const program_types& own_;
   uint64_t session_;
+  bool takes_any_result_, describes_results_;
   uint32_t client_timeout_ms_;
   std::optional<client_agent> agent_;
   // The message types of the last envelope and their encoded schemas, reused while bundles have the
   // same types.
   std::vector<type_hash> ids_;
-  std::string types_;
+  std::string types_, result_types_;
   envelope_answer answer_;
   std::map<type_hash, std::optional<codec::schema>> schemas_;  // of the writes with keys
 };
 
+constexpr char foreign_result_follows = 3;
+
 }  // namespace
+
+std::string foreign_result::bytes() const {
+  return foreign_result_follows + codec::encode(std::tie(schema, result));
+}
+
+std::optional<foreign_result> foreign_result::in(std::string_view bytes) {
+  if (!bytes.starts_with(foreign_result_follows)) return std::nullopt;
+  auto [schema, result] = codec::decode<std::pair<std::string, std::string>>(bytes.substr(1))
+                              .value_or(std::pair<std::string, std::string>());
+  return foreign_result{std::move(schema), std::move(result)};
+}
 
 front::options with_program(const actor_description& program, front::options o) {
   o.kinds = program.kinds;

@@ -2,10 +2,22 @@
 // of a leader with other types, and has a client_agent if the handlers deal with clients.
 #pragma once
 
+#include <optional>
+#include <string>
+#include <string_view>
+
 #include "actors/replicated/sessions/front.h"
 #include "actors/replicated/types/actor_description.h"
 
 namespace troupe {
+
+// The result of another program, which this one has no type for. It never leaves the process.
+struct foreign_result {
+  static std::optional<foreign_result> in(std::string_view bytes);
+  std::string bytes() const;
+
+  std::string schema, result;
+};
 
 // Returns `o` with the options that follow from `program`, which must outlive
 // the front.

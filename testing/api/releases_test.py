@@ -115,6 +115,22 @@ class ReleasesTest(unittest.TestCase):
         self.assertEqual(self.await_status(200, three[2], '/order/due_date', DATE),
                          '2030-02-01T12:00:00Z')
 
+    def test_an_old_host_without_a_replica_of_the_shard_passes_a_wider_result_on(self):
+        four = start(self, 'first', 4)
+
+        nodes.await_until('health', lambda: ctl(four[0], 'health').returncode == 0, 120)
+        old = next(host for host in four if 'entities-0' not in ctl(host, 'groups').stdout)
+        new = [host for host in four if host is not old]
+        for host in new:
+            restart(host, 'widened')
+
+        def key_with_a_wide_sum():
+            return next((key for key in 'abcdefgh'
+                         if new[0].call(f'/order/{key}/add', LARGE)[0] == 200), None)
+        key = nodes.await_until('a wide sum', key_with_a_wide_sum, 60)
+        self.assertEqual(self.await_status(200, old, f'/order/{key}/add', {'cents': 1}),
+                         LARGE['cents'] + 1)
+
     def test_the_check_refuses_an_undeclared_name_and_a_start_only_warns(self):
         host, = start(self, 'first', 1)
         self.await_status(200, host, '/order/ann/rebate', {'percent': 30})

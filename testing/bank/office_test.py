@@ -58,7 +58,7 @@ class OfficeTest(unittest.TestCase):
                              (0, 'this program can run on the data of 1 group'))
             code, why = self.check(against, FAULTY)
             self.assertEqual(code, 1)
-            self.assertRegex(why, f'^refused: group east: .*{LACKS_TIMER}$')
+            self.assertRegex(why, f'^refused: group east: .*{LACKS_TIMER}. If `office::due` was')
         self.assertEqual(self.check(backup + '.missing')[0], 2)
         self.assertEqual(self.check(backup + '/east.backup')[0], 2)
 

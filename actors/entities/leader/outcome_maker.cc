@@ -72,9 +72,20 @@ handled_message outcome_maker::run(const addressed_message& m, const attempt& a)
   auto h = run_unless_suspect(draft_, m, a);
   has_refused_ |= h.is_suspect();
   if (h.error || !m.is_request()) return h;
-  if (const auto fit = encoder_.check_result(m, h.result); !fit.ok())
+  if (const auto fit = check_result(m, h.result); !fit.ok())
     h.fail(handled_message::cause::rollout, rollout_error(std::string(fit.message())));
   return h;
+}
+
+// The sender may be no member, as at a host without a replica of this shard.
+absl::Status outcome_maker::check_result(const addressed_message& request,
+                                         std::string_view result) const {
+  TROUPE_TRY(encoder_.check_result(request, result));
+  if (to_sender_ == nullptr || to_sender_->keeps(request.entry.id)) return absl::OkStatus();
+  const auto read = to_sender_->convert_result(request.entry.id, result).status();
+  return read.ok()
+             ? read
+             : absl::UnavailableError(absl::StrCat("the sender cannot read ", read.message()));
 }
 
 // The memory limit spares responses, since their senders have acted on the calls already.

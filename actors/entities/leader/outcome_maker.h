@@ -39,6 +39,9 @@ class outcome_maker {
   bool has_steps() const { return !entry_.steps.empty(); }
   uint64_t last_number() const { return last_number_; }
 
+  // The next handlers answer a sender that converts their results so. Null: it reads any result.
+  void set_sender(const translator* to_sender) { to_sender_ = to_sender; }
+
   struct attempt {
     uint64_t call_id = 0;  // that the sender of a call has got
     std::string earlier_error = {};
@@ -72,6 +75,7 @@ class outcome_maker {
   std::string_view finish_entry(std::string result);
 
  private:
+  absl::Status check_result(const addressed_message& request, std::string_view result) const;
   handled_message run_and_admit(const addressed_message& m, uint64_t fired);
   void cancel_task(uint64_t agenda_id);
   absl::Status add_migrated(const entity_id& entity);
@@ -83,6 +87,7 @@ class outcome_maker {
   outcome_encoder& encoder_;
   turns& turns_;
   int64_t free_memory_;
+  const translator* to_sender_ = nullptr;
   uint64_t last_number_ = draft_.store().content().last_number;
   outcome_entry entry_{.begins_evaluation = true};
   size_t entry_bytes_ = 0;

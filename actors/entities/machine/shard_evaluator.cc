@@ -75,7 +75,9 @@ void shard_evaluator::add_outcomes(machine::moment now, frames_view commands, fr
 // Adds the command's outcome, or the command itself if it runs no handler.
 void shard_evaluator::add_replacement(evaluations& p, std::string_view command, frames& into) {
   const translator unchanged;
-  const auto& to_own = envelope_.take_message() ? envelope_.to_own() : unchanged;
+  const bool is_described = envelope_.take_message();
+  const auto& to_own = is_described ? envelope_.to_own() : unchanged;
+  p.maker.set_sender(is_described ? &envelope_.to_sender() : nullptr);
   const auto add_outcome_of_request = [&](std::string result) {
     const auto outcome = p.maker.finish_entry(std::move(result));
     p.messages.on_request_logged(outcome.size());

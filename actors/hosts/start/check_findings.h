@@ -20,7 +20,4 @@ class check_findings {
   std::set<std::string> refusals_, warnings_;
 };
 
-// A line about what the program may have meant to declare; empty if the refusal is of another kind.
-std::string advice_for(const std::string& refusal);
-
 }  // namespace troupe

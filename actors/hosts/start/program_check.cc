@@ -125,7 +125,7 @@ class running_cluster {
     auto config = options_.node;
     if (options_.skip_entries_by_group.contains(group))
       config.skip_entries = options_.skip_entries_by_group.at(group);
-    return replay_members(make, *view, servers, config, found);
+    return replay_members(make, *program, *view, servers, config, found);
   }
 
   // For the end of the result.
@@ -199,14 +199,13 @@ class running_cluster {
   }
 
   // One replay stands for all members with the same snapshot and results.
-  absl::Status replay_members(const machine_maker& make, const status& view,
+  absl::Status replay_members(const machine_maker& make, const machine& program, const status& view,
                               const std::vector<peer_actor>& servers, const node_config& config,
                               check_findings& found) {
-    const auto program = make();
-    const bool keeps_version = program->supported_versions().newest <= view.machine.version;
+    const bool keeps_version = program.supported_versions().newest <= view.machine.version;
     const auto review = [&](const status& member) {
       found.add(
-          program->format()->review_release({member.machine.description, true, keeps_version}));
+          program.format()->review_release({member.machine.description, true, keeps_version}));
     };
     review(view);
     constexpr std::chrono::seconds timeout(2);
@@ -327,9 +326,6 @@ void exit_with(const absl::StatusOr<std::string>& checked) {
                          "\n");
   static_cast<void>(std::fputs(line.c_str(), stdout));
   static_cast<void>(std::fflush(nullptr));
-  if (is_unfit)
-    static_cast<void>(
-        std::fputs(advice_for(std::string(checked.status().message())).c_str(), stderr));
   std::_Exit(checked.ok() ? 0 : is_unfit ? 1 : 2);
 }
 

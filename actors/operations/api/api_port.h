@@ -28,8 +28,11 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
                                             status_page_options pages);
 
   absl::Status add(api_operation operation);
-  // For the paths that no operation has.
-  void set_refuser(api_refuser refuse) { refuse_ = std::move(refuse); }
+  // All operations share the first refuser, which also gets the paths that none of them has.
+  const api_refuser& share_refuser(api_refuser offered) {
+    if (operations_.empty()) refuse_ = std::move(offered);
+    return refuse_;
+  }
   // The port closes when `root` exits. `hook` is that of its node or host.
   absl::Status serve(const caf::actor& root, shutdown_hook& hook);
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "absl/strings/match.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/replicated_actor.h"
 
@@ -194,7 +195,9 @@ TEST_F(type_agreement_test, a_release_can_be_rolled_back_until_its_new_field_is_
   EXPECT_EQ(send(agreeing::with_fee<0>{5}), "10");
   EXPECT_EQ(refusal_of(machine_of<first>()), "");
   EXPECT_EQ(send(agreeing::with_fee<0>{5, 1}), "14");
-  EXPECT_TRUE(refusal_of(machine_of<first>()).ends_with("deposit: field 2 (fee) is missing"));
+  EXPECT_TRUE(refusal_of(machine_of<first>())
+                  .ends_with("deposit: field 2 (fee) is missing. To remove `fee`, make it a local "
+                             "variable of `inspect`, and write `troupe::removed_field(f, fee);`"));
 }
 
 TEST_F(type_agreement_test,
@@ -235,7 +238,7 @@ TEST_F(type_agreement_test,
   send(agreeing::deposit{5});
   run({machine_of<retiring>(), machine_of<first>()});
   EXPECT_EQ(send(agreeing::remind{}), "0") << "one member has not retired it";
-  EXPECT_TRUE(fitness_of(next).obstacle.ends_with("it has no such handler"));
+  EXPECT_TRUE(absl::StrContains(fitness_of(next).obstacle, "it has no such handler. If `"));
 
   run({machine_of<retiring>(), machine_of<retiring>()});
   EXPECT_EQ(send(agreeing::remind{}), "raft: agreeing::remind is retired");
@@ -266,7 +269,8 @@ TEST_F(type_agreement_test, a_new_field_in_a_message_without_a_description_is_ag
   frames raw;
   raw.add(entry_of(agreeing::with_fee<0>{5, 1}));
   EXPECT_FALSE(members_[0]->format()->filter_for(readers())(raw));
-  EXPECT_TRUE(fitness_of(machine_of<first>()).obstacle.ends_with("field 2 (fee) is missing"));
+  EXPECT_TRUE(
+      absl::StrContains(fitness_of(machine_of<first>()).obstacle, "field 2 (fee) is missing"));
 }
 
 }  // namespace

@@ -52,6 +52,7 @@ encoded_front::encoded_front(const actor_description& program, front::options o)
   o = with_program(program, std::move(o));
   o.has_notices = false;  // no sender is left to get one
   o.is_quick = true;
+  o.takes_any_result = true;
   o.kinds.clear();
   o.is_of_kind = [](const compat::content& m, const request_kind& kind) {
     return m.match_elements<uint64_t, std::string>() &&

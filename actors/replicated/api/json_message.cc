@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/protocol/messages/http_error.h"
 #include "actors/replicated/json/json.h"
+#include "actors/replicated/typed_front.h"
 #include "actors/runtime/compat/errors.h"
 
 namespace troupe {
@@ -95,17 +96,23 @@ bool json_message::is_readable(std::string_view body) const try {
   return false;
 }
 
+http::reply json_message::reply_with(const codec::schema& type, std::string_view result) const {
+  auto text = codec::to_json(type, result.substr(1), style_of(form_));
+  if (text.ok()) return {{200, *std::move(text), "application/json"}};
+  return api_error(500, absl::StrCat("the result has no JSON form: ", text.status().message()),
+                   is_read_ ? api_effect::none : api_effect::possible);
+}
+
 http::reply json_message::reply_for(raft_errc code, const std::string& result) const {
   const auto if_handled = is_read_ ? api_effect::none : api_effect::possible;
   if (code == raft_errc::not_leader || (is_read_ && code == raft_errc::outcome_unknown))
     return api_error(503, "no leader answered in time");
   const bool has_result = code == raft_errc::none;
-  if (has_result && result.starts_with(value_follows)) {
-    auto text = codec::to_json(result_, std::string_view(result).substr(1), style_of(form_));
-    if (text.ok()) return {{200, *std::move(text), "application/json"}};
-    return api_error(500, absl::StrCat("the result has no JSON form: ", text.status().message()),
-                     if_handled);
-  }
+  if (has_result && result.starts_with(value_follows)) return reply_with(result_, result);
+  // The caller gets what a host with the other program would give it.
+  if (const auto foreign = foreign_result::in(result))
+    if (const auto schema = codec::schema::parse(foreign->schema))
+      return reply_with(*schema, foreign->result);
   const auto error = has_result ? error_in(result) : make_error(code);
   auto text = compat::to_plain(error).text;
   if (text.empty()) text = to_text(error);

@@ -33,6 +33,7 @@ class json_message {
 
  private:
   bool is_readable(std::string_view body) const;
+  http::reply reply_with(const codec::schema& type, std::string_view result) const;
 
   const actor_description& program_;
   const actor_description::public_message& which_;

@@ -74,8 +74,8 @@ struct group_fronts {
 
 absl::Status add_public_messages(const actor_description& program, api_routing routing,
                                  api_port& to) {
+  routing.refuse = to.share_refuser(std::move(routing.refuse));
   const auto shared = std::make_shared<const api_routing>(std::move(routing));
-  to.set_refuser(shared->refuse);
   for (const auto& m : program.public_messages) {
     const auto message = std::make_shared<const json_message>(program, m);
     auto operation = message->describe(shared->kind, shared->key_name);

@@ -119,7 +119,7 @@ class json_reader {
   }
 
   bool put_time(const type& t, const json& value) {
-    const time_unit unit(all_, t);
+    const auto& unit = forms_.unit_of(t);
     const auto& count_type = type_of_part(all_, t, 0);
     const auto* text = value.get_ptr<const std::string*>();
     if (const auto count = text != nullptr ? unit.count_of(*text) : json(); !count.is_null())

@@ -30,21 +30,6 @@ enum class json_form : uint8_t {
 
 json_form form_of(const schema& all, const schema::type& t);
 
-// The same for many values, since finding a form may take longer than reading a value.
-class form_cache {
- public:
-  explicit form_cache(const schema& all) : all_(all), forms_(all.types.size()) {}
-
-  json_form of(const schema::type& t) {
-    auto& form = forms_[&t - all_.types.data()];
-    return form ? *form : form.emplace(form_of(all_, t));
-  }
-
- private:
-  const schema& all_;
-  std::vector<std::optional<json_form>> forms_;
-};
-
 inline const schema::type& type_of_part(const schema& all, const schema::type& t, size_t part) {
   return all.types[t.parts[part].type];
 }
@@ -105,6 +90,30 @@ class time_unit {
  private:
   bool is_of_date_, is_real_;
   int64_t numerator_ = 1, denominator_ = 1;  // of a second
+};
+
+// Forms and units for many values, since finding one may take longer than reading a value.
+class form_cache {
+ public:
+  explicit form_cache(const schema& all) : all_(all), known_(all.types.size()) {}
+
+  json_form of(const schema::type& t) {
+    auto& form = known_[&t - all_.types.data()].form;
+    return form ? *form : form.emplace(form_of(all_, t));
+  }
+  const time_unit& unit_of(const schema::type& time) {
+    auto& unit = known_[&time - all_.types.data()].unit;
+    return unit ? *unit : unit.emplace(all_, time);
+  }
+
+ private:
+  struct facts {
+    std::optional<json_form> form;
+    std::optional<time_unit> unit;
+  };
+
+  const schema& all_;
+  std::vector<facts> known_;
 };
 
 }  // namespace troupe::codec

@@ -104,7 +104,7 @@ class json_writer {
     auto count = take_part(t, 0);
     if (!style_.has_times_as_text) return count;
     const auto n = integer_of(type_of_part(all_, t, 0), take_number(bytes).value_or(0));
-    const auto text = time_unit(all_, t).text_of(n);
+    const auto text = forms_.unit_of(t).text_of(n);
     return text ? json_of_text(*text) : count;
   }
 

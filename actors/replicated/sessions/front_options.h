@@ -31,6 +31,7 @@ struct front_options {
   std::shared_ptr<void> kept = nullptr;  // until the front exits; settings() does not have it
   bool is_of_host = false;
   bool is_quick = false;  // it runs no code of the program, so it may share the sockets' thread
+  bool takes_any_result = false;   // one of another type comes with its schema, as a foreign_result
   bool repeats_postponed = false;  // see request_queue
   request_queue::observer on_response = {};
   bool (*is_of_kind)(const compat::content&, const request_kind&) =

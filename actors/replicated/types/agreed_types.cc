@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/types/own_request.h"
+#include "actors/replicated/types/renames.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -130,7 +131,7 @@ absl::Status check_entity_versions(const program_types& program,
 }
 
 absl::Status check_program(const actor_description& program, const agreed_types& agreed) {
-  TROUPE_TRY(check_covers(program.types, agreed));
+  TROUPE_TRY(with_advice(check_covers(program.types, agreed), agreed.types, program.types));
   for (const auto& [id, describe] : program.describe_again)
     TROUPE_TRY(check_new_fields_are_constant(type_in(agreed.types, id), type_in(program.types, id),
                                              describe));

@@ -23,6 +23,7 @@ struct types_envelope {
   std::vector<uint64_t> senders = {};  // of the next messages, as client::number
   numbered_entries messages = {};      // of calls and responses
   // Of responses: the call target that has given them. Of calls: `takes_late_responses`, or empty.
+  // Of writes to a shard: the encoded used_types of the results that their sender can read.
   std::string target = {};
   uint32_t client_timeout_ms = 0;  // of the senders
   bool spreads_ids = false;        // see agenda::spread_ids

@@ -74,7 +74,50 @@ findings findings_in(const schema& old_schema, const schema& new_schema) {
   return found;
 }
 
+// The messages of an entity have names such as ENTITY/MESSAGE and ENTITY/timer/MESSAGE.
+std::string name_of_lost_type(const program_types& before, const program_types& now) {
+  for (const auto& [id, type] : before.messages) {
+    if (now.find(id) != nullptr || type.name.starts_with("troupe::response<")) continue;
+    if (now.entities.empty()) return type.name;
+    const auto entity = type.name.substr(0, type.name.find('/'));
+    return now.entities.contains(entity) ? type.name.substr(type.name.rfind('/') + 1) : entity;
+  }
+  return "";
+}
+
+// Names are not unique, so the field must be missing from a struct that has become shorter.
+std::string name_of_lost_field(const program_types& before, const program_types& now) {
+  std::string lost;
+  for_each_changed_type(before, now, [&](const auto& /*name*/, const schema& a, const schema& b) {
+    for (const auto& [old_type, type, field] : codec::counterparts_in(a, b)) {
+      if (type.what != schema::kind::structure || type.parts.size() >= old_type.parts.size())
+        continue;
+      for (const auto& part : old_type.parts)
+        if (std::ranges::none_of(type.parts, [&](const auto& p) { return p.has_name(part.name); }))
+          lost = part.name;
+    }
+  });
+  return lost;
+}
+
 }  // namespace
+
+absl::Status with_advice(const absl::Status& refusal, const program_types& before,
+                         const program_types& now) {
+  if (refusal.ok()) return refusal;
+  std::string text(refusal.message());
+  if (const auto type = name_of_lost_type(before, now); !type.empty())
+    absl::SubstituteAndAppend(&text,
+                              ". If `$0` was renamed, give it `static constexpr std::array "
+                              "former_names{\"$0\"};`. To drop it, retire it in an earlier release",
+                              printable_name(type));
+  else if (const auto field = name_of_lost_field(before, now); !field.empty())
+    absl::SubstituteAndAppend(&text,
+                              ". To remove `$0`, make it a local variable of `inspect`, and write "
+                              "`troupe::removed_field(f, $0);`",
+                              printable_name(field));
+  return {refusal.code(), text};
+}
 
 void for_each_changed_type(const program_types& before, const program_types& now,
                            const changed_type_visitor& visit) {

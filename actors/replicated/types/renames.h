@@ -14,6 +14,10 @@ namespace troupe {
 // rollback has no findings.
 std::vector<std::string> undeclared_renames(const program_types& before, const program_types& now);
 
+// Adds to the refusal of a program what to declare for a type or field of `before` that it lacks.
+absl::Status with_advice(const absl::Status& refusal, const program_types& before,
+                         const program_types& now);
+
 // Visits each state, message and result that both programs have, and whose schemas differ.
 using changed_type_visitor = std::function<void(
     const std::string& name, const codec::schema& before, const codec::schema& now)>;

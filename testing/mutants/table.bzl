@@ -36,7 +36,7 @@ _ELECTIONS = [
         file = "actors/protocol/server/elections.cc",
         edits = [_before("save_vote_then(m.wanted,", "promise.deliver(reply); return;")],
         checks = {"simulation": "--first=1"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "vote_for_a_shorter_log",
@@ -44,7 +44,7 @@ _ELECTIONS = [
         file = _ACCEPTOR,
         edits = [_skip("return refuse(reason::log_behind);")],
         checks = {"explore": "all/small_bounds_test.no_state_breaks_a_rule/standard"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "vote_for_less_than_was_acknowledged",
@@ -58,7 +58,7 @@ _ELECTIONS = [
             "explore": "all/small_bounds_test.no_state_breaks_a_rule/corruption",
             "scenes": "bytes/damage_test.who_lost_an_entry_helps_nobody_to_lead_without_it/0",
         },
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "count_the_vote_of_a_wiped_node",
@@ -66,7 +66,7 @@ _ELECTIONS = [
         file = _CANDIDACY,
         edits = [_swap("members_.admits(reply.from, reply.incarnation, reply.last)", "true")],
         checks = {"core": "candidacy_test.who_is_known_with_another_disk_has_no_voice"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "vote_twice_in_a_term",
@@ -140,7 +140,7 @@ _REPLICATION = [
             "explore": "all/small_bounds_test.no_state_breaks_a_rule/figure_8",
             "scenes": "elections_test.what_an_older_leader_wrote_is_not_committed_by_counting",
         },
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "acknowledge_before_the_flush",
@@ -151,7 +151,7 @@ _REPLICATION = [
             "std::move(reply)}); if (BUG) { unsynced_.waiting.back().answer(self_->context(), storage_->tail().last); unsynced_.waiting.pop_back(); }",
         )],
         checks = {"simulation": "--first=1"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "trust_the_leaders_clock",
@@ -165,7 +165,7 @@ _REPLICATION = [
             "core": "leadership_test.a_clock_whose_answer_took_long_may_show_what_the_own_one_shows",
             "scenes": "time_test.one_wrong_clock_changes_nothing_whoever_leads",
         },
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "count_the_disk_of_a_wiped_node",
@@ -176,7 +176,7 @@ _REPLICATION = [
             _before("request.sleep = activity_", "request.incarnation = 0;"),
         ],
         checks = {"scenes": "members_test.a_wiped_node_is_neither_counted_nor_heard"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "follow_a_deposed_leader",
@@ -238,7 +238,7 @@ _REPLICATION = [
             "core": "append_test.an_old_request_that_comes_again_deletes_nothing",
             "explore": "all/small_bounds_test.no_state_breaks_a_rule/late_flush",
         },
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "count_the_leader_before_its_flush",
@@ -276,7 +276,7 @@ _MEMBERSHIP = [
             "core": "leadership_test.a_joint_membership_may_be_taken_back_at_once_but_finished_only_when_committed",
             "explore": "all/small_bounds_test.no_state_breaks_a_rule/joint_failover",
         },
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "change_members_before_an_own_entry",
@@ -290,7 +290,7 @@ _MEMBERSHIP = [
             _skip("if (committed_ < first_own_) return false;"),
         ],
         checks = {"simulation": "--first=1"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "count_an_acknowledgement_of_an_old_session",
@@ -298,7 +298,7 @@ _MEMBERSHIP = [
         file = "actors/protocol/leader/followers.cc",
         edits = [_swap("it->second.session == session", "true")],
         checks = {"scenes": "members_rescue_test.an_acknowledgement_from_before_a_removal_does_not_count_after_it"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "vote_before_the_cluster_knows_the_disk",
@@ -306,7 +306,7 @@ _MEMBERSHIP = [
         file = _ACCEPTOR,
         edits = [_before("return state_.joined &&", "return false;")],
         checks = {"scenes": "members_rescue_test.wiped_nodes_that_read_of_their_past_do_not_elect_each_other"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "begin_a_cluster_that_is_there",
@@ -314,7 +314,7 @@ _MEMBERSHIP = [
         file = _FOUNDING,
         edits = [_before("if (older_)", "return state::begins;")],
         checks = {"scenes": "members_rescue_test.a_voter_that_lost_its_disk_does_not_begin_the_cluster_again"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "begin_a_cluster_before_all_have_answered",
@@ -322,7 +322,7 @@ _MEMBERSHIP = [
         file = _FOUNDING,
         edits = [_swap("missing_.empty()", "missing_.size() <= 1")],
         checks = {"scenes": "members_rescue_test.a_voter_that_lost_its_disk_does_not_count_itself_as_one_that_had_none"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "keep_the_grant_of_who_has_nothing",
@@ -330,7 +330,7 @@ _MEMBERSHIP = [
         file = _CANDIDACY,
         edits = [_skip("let_go_.insert(voter);")],
         checks = {"scenes": "founding_test.a_grant_of_a_voter_that_lost_its_disk_does_not_arrive_after_it_began_again"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "begin_a_cluster_beside_its_first_leader",
@@ -421,7 +421,7 @@ _READS = [
         file = "actors/protocol/leader/handover.cc",
         edits = [_skip("leader_.void_lease();")],
         checks = {"scenes": "handover_test.a_lease_is_void_from_the_moment_that_a_transfer_asks_for_a_successor"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "share_a_lease_without_its_end",
@@ -436,7 +436,7 @@ _READS = [
         file = "actors/protocol/leader/replicator.cc",
         edits = [("durable, sent,", "durable, BUG ? std::max(sent, now()) : sent,")],
         checks = {"scenes": "reads_test.a_lease_counts_from_when_the_request_was_sent"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "forget_the_lease_at_a_restart",
@@ -444,7 +444,7 @@ _READS = [
         file = _ACCEPTOR,
         edits = [_before("heard_ = false;", "leased_until_ = now;")],
         checks = {"explore": "all/small_bounds_test.no_state_breaks_a_rule/transfer"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "keep_the_lease_only_of_a_committed_vote",
@@ -601,7 +601,7 @@ _SNAPSHOTS = [
             "core": "snapshot_request_test.one_that_brings_nothing_is_as_good_as_installed",
             "explore": "all/small_bounds_test.no_state_breaks_a_rule/snapshots",
         },
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "forget_that_a_snapshot_is_committed",
@@ -1077,7 +1077,7 @@ _PLACEMENT = [
         file = "actors/hosts/start/founding.cc",
         edits = [_swap("supporters >= needed_hosts(met)", "supporters > 0")],
         checks = {"founding": "founding_test.the_expected_hosts_found_exactly_one_cluster"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "found_a_cluster_beside_another_ordered_host",
@@ -1092,7 +1092,7 @@ _PLACEMENT = [
         file = _PLANNER,
         edits = [_swap("host(id).life == liveness::dead", "host(id).life != liveness::up")],
         checks = {"planner": "planner_test.a_host_that_is_down_is_replaced_only_when_it_is_dead_and_holds_up_balancing"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "move_to_a_host_without_the_kind",
@@ -1145,7 +1145,7 @@ _ENTITIES = [
         file = _SHARD_STORE,
         edits = [_skip("if (o.erases()) cancel_all_timers(o.entity);")],
         checks = {"shard": "both_logs/shard_test.a_timer_that_erases_its_entity_is_its_last_also_after_a_restart/outcomes"},
-        in_ci = True,
+        is_quick = True,
     ),
     dict(
         name = "cancel_the_timer_of_another_entity",

@@ -25,7 +25,7 @@ _CORE_FORBIDDEN = [
 ]
 
 _INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*"([^"]+)"', re.MULTILINE)
-_SLEEP = re.compile(r'\b(?:sleep_for|sleep_until|usleep|nanosleep|SleepFor|sleep)\s*\(')
+_SLEEP = re.compile(r'(?<!\bw\.)\b(?:sleep_for|sleep_until|usleep|nanosleep|SleepFor|sleep)\s*\(')
 # Split, so that this file does not find itself.
 _LEFTOVER = re.compile(r'\b(?:TO' r'DO|FIX' r'ME|XX' r'X)\b')
 _DECLARATION = re.compile(r'template\b|auto\b|(?!return\b)[\w:]+[*&]* +[\w\[:~]')

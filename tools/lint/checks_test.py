@@ -108,6 +108,7 @@ class ChecksTest(unittest.TestCase):
             self.refuses(check, 'testing/b.h', bad)
             self.accepts(check, 'a/b.cc', bad)
         self.accepts(check, 'a/b_test.cc', '// no sleep(1) here\n')
+        self.accepts(check, 'a/b_test.cc', 'w.sleep("the step of a workflow", 1h);')
 
     def test_ctl_escapes_its_output(self):
         check = checks.ctl_escapes_its_output

@@ -102,6 +102,8 @@ class command_format {
   };
   // For a program that can read the data: what else its author must know.
   virtual release_review review_release(const predecessor& /*before*/) const { return {}; }
+  // The same about what is under way in a machine that has loaded the cluster's data.
+  virtual release_review review_state(machine& /*loaded*/) const { return {}; }
   // Asks a machine that has loaded a snapshot for the description of the program that has made it.
   virtual std::string description_in_snapshot(machine& /*loaded*/) const { return {}; }
 

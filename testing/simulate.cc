@@ -7,6 +7,7 @@
 //   --managed                                     such hosts that manage themselves
 //   --entities                                    with several releases of entities
 //   --backlogs                                    with entities whose handlers take time
+//   --workflows                                   with workflows, and callers that wait
 //   --redis                                       with Redis clients
 //   --bank                                        with a replicated actor and its callers
 //   --releases                                    with several releases of such an actor
@@ -21,6 +22,7 @@
 #include "testing/bank/customers.h"
 #include "testing/bank/edits.h"
 #include "testing/bank/lock_users.h"
+#include "testing/bank/orders.h"
 #include "testing/bank/payments.h"
 #include "testing/bank/releases.h"
 #include "testing/bank/transfers.h"
@@ -43,7 +45,8 @@ int main(int argc, char** argv) {
       {"--redis", troupe::sim::redis_clients},      {"--bank", troupe::sim::bank_customers},
       {"--transfers", troupe::sim::bank_transfers}, {"--entities", troupe::sim::entity_payments},
       {"--locks", troupe::sim::lock_users},         {"--releases", troupe::sim::program_releases},
-      {"--edits", troupe::sim::edited_releases},    {"--backlogs", troupe::sim::entity_backlogs}};
+      {"--edits", troupe::sim::edited_releases},    {"--backlogs", troupe::sim::entity_backlogs},
+      {"--workflows", troupe::sim::workflow_orders}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {
@@ -68,7 +71,7 @@ int main(int argc, char** argv) {
           stderr,
           "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
           "[--hosts | --managed] [--machines_on_disk | --redis | --bank | --transfers | --locks | "
-          "--entities | --backlogs | --releases | --edits] "
+          "--entities | --backlogs | --workflows | --releases | --edits] "
           "[--verbose]\n",
           argv[0]);
       return 2;

@@ -4,6 +4,7 @@
 #include <atomic>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/api/entities_api.h"
 #include "actors/entities/handle/key_router.h"
 #include "actors/entities/hosted_shard.h"
 #include "actors/entities/tasks/task_courier.h"
@@ -12,9 +13,7 @@
 #include "actors/hosts/kind_monitor.h"
 #include "actors/operations/service/startup.h"
 #include "actors/protocol/messages/task_messages.h"
-#include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/connect.h"
-#include "actors/runtime/compat/errors.h"
 #include "actors/runtime/compat/system.h"
 #include "actors/tasks.h"
 #include "caf/send.hpp"
@@ -67,21 +66,14 @@ absl::StatusOr<front::options> options_for_all(size_t shards, OptionsOf options_
   return last;
 }
 
-absl::Status add_entities_to_api(const actor_description& shard, const group_host& host,
-                                 const std::string& /*kind*/, api_port& to) {
+absl::Status add_shards_to_api(const actor_description& shard, const group_host& host,
+                               const std::string& /*kind*/, api_port& to) {
   const auto shards = shard.shard->shard_count();
   const auto options_of = [&](const std::string& group) -> absl::StatusOr<front::options> {
     return front_options_for(host, group, host.request_timeout());
   };
-  TROUPE_TRY_LET(auto o, options_for_all(shards, options_of));
-  const auto find = [front = encoded_front(shard, std::move(o)),
-                     shards](const std::string& key) -> absl::StatusOr<api_target> {
-    if (const auto why = check_key(key))
-      return absl::InvalidArgumentError(compat::to_plain(why).text);
-    return api_target{front, shard_of(key, shards), prefix_of_request(key)};
-  };
-  return add_public_messages(
-      shard, {.key_name = "key", .find = find, .refuse = other_programs::refuser_of(host)}, to);
+  TROUPE_TRY_LET(const auto o, options_for_all(shards, options_of));
+  return add_entities_to_api(*shard.shard, host, o, to);
 }
 
 }  // namespace
@@ -101,7 +93,7 @@ group_kind kind_of(const actor_description& shard) {
     start_couriers(group, node);
     attach_task_courier(node, shared->program, {shared, &shared->metrics});
   };
-  kind.add_to_api = std::bind_front(add_entities_to_api, std::cref(shard));
+  kind.add_to_api = std::bind_front(add_shards_to_api, std::cref(shard));
   return kind;
 }
 

@@ -17,6 +17,7 @@
 #include "actors/in_process.h"
 #include "actors/protocol/handle/erased_system.h"
 #include "actors/replicated/types/own_request.h"
+#include "actors/waiting.h"
 #include "storage/on_disk.h"
 
 namespace samples {
@@ -409,6 +410,46 @@ TEST_F(entities_test, the_handle_refuses_bad_input_without_a_leader_and_exits_wi
   host(1).stop();
   self->wait_for(counters_);
   EXPECT_EQ(list_all("", 1).size(), 1U);
+}
+
+TEST_F(entities_test, a_read_waits_for_its_condition_its_timeout_or_the_stop_of_its_host) {
+  start_cluster(1);
+  const auto plain = counters_;
+  const auto is_two = [](int64_t n) { return n == 2; };
+  const caf::scoped_actor self(system_);
+  for (const auto* key : {"a", "never"})
+    self->send(with_wait(plain, std::chrono::hours(1), is_two), key, get{});
+  counters_ = with_wait(plain, std::chrono::milliseconds(20), is_two);
+  EXPECT_EQ(ask("a", get{}), "0");
+  EXPECT_EQ(ask("a", add{1}), "raft: only a message whose handler is `const` can wait");
+  counters_ = with_wait(plain, timeout, [](const std::string& text) { return text.empty(); });
+  EXPECT_EQ(ask("a", get{}), "raft: the condition takes another type than this result");
+  counters_ = plain;
+  ask("a", add{1});
+  ask("a", add{1});
+  self->receive([](int64_t n) { EXPECT_EQ(n, 2); });
+  host(1).stop();
+  self->receive(
+      [](const caf::error& why) { EXPECT_TRUE(why == raft_errc::shutting_down) << to_text(why); });
+}
+
+TEST_F(entities_test, a_slow_watcher_skips_answers_and_its_watch_ends_with_it) {
+  start_cluster(3);
+  caf::actor watch;
+  {
+    const caf::scoped_actor self(system_);
+    watch = watch_read(connect_entities<counter>(host(2)).value(), self, "a", get{});
+    std::vector<int64_t> seen;
+    const auto take_one = [&] {
+      self->receive([&](const std::string& /*key*/, get /*m*/, int64_t n) { seen.push_back(n); });
+    };
+    take_one();
+    for (int i = 0; i < 30; ++i) ask("a", add{1});
+    while (seen.back() != 30) take_one();
+    EXPECT_EQ(std::ranges::adjacent_find(seen, std::greater_equal()), seen.end());
+    EXPECT_LT(seen.size(), 30U);
+  }
+  caf::scoped_actor(system_)->wait_for(watch);
 }
 
 TEST_F(entities_test, an_exit_message_ends_the_handle_and_not_the_host) {

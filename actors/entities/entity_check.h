@@ -5,6 +5,7 @@
 
 #include "../replicated/struct_check.h"
 #include "entity_effects.h"
+#include "handle/changes.h"
 
 namespace troupe::mistakes {
 
@@ -41,7 +42,7 @@ void check_entity_handler() {
 // `Es` are all entities of the shard.
 template <class E, class... Es, class... Handled>
 void check_entity(types<Handled...> /*all*/) {
-  check_common_options<E>();
+  check_common_options<E, types<list_entities, read_changes>>();
   if constexpr (
       has_group_identity<E> || requires { &E::begin_snapshot; } || requires { &E::begin_digest; })
     report<option_of_actors, E>();

@@ -30,6 +30,11 @@ class entity_context {
 
 namespace entity_detail {
 
+template <class E>
+entity_write& write_of(const entity_effects<E>& fx) {
+  return fx.write_;
+}
+
 // The braces rule out a handler that takes its effects as `auto&`.
 template <class E, class M>
 concept reads_with_context = !overloads::own<E, M, entity_effects<E>> &&
@@ -127,6 +132,8 @@ class entity_effects {
   void erase() { write_.erase(); }
 
  private:
+  friend entity_detail::entity_write& entity_detail::write_of<>(const entity_effects& fx);
+
   template <class Target, class M, class... Responses>
   static constexpr void check_response(types<Responses...> /*all*/) {
     if constexpr ((std::same_as<M, typename Responses::response_to> || ...)) {

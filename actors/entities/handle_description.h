@@ -15,6 +15,19 @@ namespace troupe::entity_detail {
 // As response_of_result, but compiled once.
 caf::message response_of_listing(const request_result& r);
 
+template <class E>
+request_kind listing_kind() {
+  return {.matches =
+              [](const compat::content& m) { return m.match_elements<uint64_t, list_entities>(); },
+          .is_read = true,
+          .encode =
+              [](const compat::content& m, std::string& scratch, frames& out) {
+                return encode_request(listing_of<E>{m.get_as<list_entities>(1)}, scratch, out);
+              },
+          .respond = response_of_listing,
+          .type = id_of<listing_of<E>>()};
+}
+
 template <class E, class Messages = typename E::messages>
 class handle_description;
 
@@ -42,7 +55,7 @@ class handle_description<E, types<Ms...>> {
                    request_kind_of<Ms>()),
      ...);
     b.add_request(described_type::of<listing_of<E>>(), codec::description_of<entity_keys>(),
-                  listing_kind());
+                  listing_kind<E>());
     if constexpr (has_feed<E>) {
       b.add_kind(change_query_kind());
       b.fields().feed = feed_type::of<E>();
@@ -62,15 +75,6 @@ class handle_description<E, types<Ms...>> {
                    response_of_result<typename handler_of<E, M>::value>};
     k.take_trace_from<M>();
     return k;
-  }
-
-  static request_kind listing_kind() {
-    return {[](const compat::content& m) { return m.match_elements<uint64_t, list_entities>(); },
-            /*is_read=*/true,
-            [](const compat::content& m, std::string& scratch, frames& out) {
-              return encode_request(listing_of<E>{m.get_as<list_entities>(1)}, scratch, out);
-            },
-            response_of_listing};
   }
 };
 

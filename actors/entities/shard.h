@@ -13,6 +13,7 @@
 #include "entity_check.h"
 #include "entity_effects.h"
 #include "handle/changes.h"
+#include "handle_description.h"
 #include "replica/agenda_index.h"
 
 namespace troupe::entity_detail {
@@ -35,8 +36,35 @@ E decode_state(std::string_view bytes) {
 }
 
 template <class E>
+concept is_workflow = requires {
+  typename E::workflow_input;
+};
+
+template <class E>
+[[gnu::cold]] std::optional<public_collection> describe_collection() {
+  using listed = decltype(public_messages_of<E>());
+  constexpr bool has_listing = listed::template has<list_entities>;
+  constexpr bool has_changes = listed::template has<read_changes>;
+  static_assert(!has_changes || has_feed<E>, "a public `read_changes` needs a `feed_retention`");
+  if constexpr (has_listing || has_changes) {
+    public_collection made{{names_of<E>(), {}, false, has_times_as_text<E>},
+                           {listing_kind<E>(), change_query_kind()}};
+    if constexpr (has_listing) made.form.message_names.emplace_back("list_entities");
+    if constexpr (has_changes) {
+      made.form.message_names.emplace_back("read_changes");
+      made.feed = feed_type::encoding<E>();
+      made.changes = &codec::description_of<changes<E>>().with_cpp_names;
+    }
+    return made;
+  }
+  return std::nullopt;
+}
+
+template <class E>
 [[gnu::cold]] entity_type describe_entity() {
   entity_type t{log_name_of<E>(), names_of<E>()};
+  t.is_workflow = is_workflow<E>;
+  t.collection = describe_collection<E>();
   if constexpr (is_retired_type<E>) t.retired_listing = id_of<listing_of<E>>();
   if constexpr (requires { E::versions; }) {
     t.versions = E::versions;
@@ -175,9 +203,22 @@ class shard {
     using result = typename handler_of<E, M>::stored_value;
     add_wrapper<E, M, request, result>(p, handler_of<E, M>::is_read ? kind::read : kind::write);
     p.builder().add_client_message(log_name_of<request>());
-    p.builder().add_if_public<E, M, result, request>();
+    add_if_public<E, M, result>(p.builder());
     p.add_handler(id_of<request>(), id_of<E>(), {run<E, request, false>});
     add_response<E, M, request, result, Es...>(p);
+  }
+
+  // Over HTTP, the start of a workflow is called `run`, and waits for its result.
+  template <class E, class M, class Result>
+  static void add_if_public(description_builder& b) {
+    if constexpr (is_workflow<E>) {
+      if constexpr (std::same_as<M, typename E::workflow_input>)
+        return b.add_if_public<E, M, typename E::stored_result, request_to<E, M>>(
+            E::id_of_result_read(), {"run"});
+      else if constexpr (handler_of<E, M>::is_read)
+        return b.add_if_public<E, M, Result, request_to<E, M>>(E::id_of_result_read());
+    }
+    b.add_if_public<E, M, Result, request_to<E, M>>();
   }
 
   template <class E, class T>
@@ -211,7 +252,15 @@ class shard {
   template <class Caller, class Wrapper, class Response>
   static void add_response_handler([[maybe_unused]] shard_program& p) {
     constexpr bool is_listed = decltype(responses_of<Caller>())::template has<Response>;
-    if constexpr (is_listed || overloads::own<Caller, Response, entity_effects<Caller>>) {
+    if constexpr (is_workflow<Caller>) {
+      [[maybe_unused]] const auto respond = [](std::string_view body, entity_write& w) {
+        const auto r = codec::decode_stored<Wrapper>(body);
+        if (r) Caller::on_response(*r, w);
+        return r.has_value();
+      };
+      if constexpr (Caller::template may_be_step<typename Response::response_to>)
+        p.add_handler(id_of<Wrapper>(), id_of<Caller>(), {respond});
+    } else if constexpr (is_listed || overloads::own<Caller, Response, entity_effects<Caller>>) {
       mistakes::check_event<Caller, Response>();
       const auto respond = [](std::string_view body, entity_write& w) {
         const auto r = codec::decode_stored<Wrapper>(body);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "types/actor_description.h"
 #include "types/struct_options.h"
@@ -44,14 +45,17 @@ class description_builder {
   void add_client_message(const std::string& name);
   void add_kind(const request_kind& kind);
   void set_is_read(type_hash id, bool is_read);
-  // Does nothing unless `M` is a public message of `T`. `Logged` is `M`, or its wrapper.
+  // Does nothing unless `M` is a public message of `T`. `Logged` is `M`, or its wrapper. `names`
+  // replace those of `M` in its path.
   template <class T, class M, class Result, class Logged = M>
-  void add_if_public() {
+  void add_if_public([[maybe_unused]] type_hash awaits = 0,
+                     [[maybe_unused]] const std::vector<std::string>& names = {}) {
     if constexpr (decltype(public_messages_of<T>())::template has<M>)
       add_public(
           {id_of<Logged>(), since_version<M>(), &codec::description_of<Logged>().with_cpp_names,
-           &codec::description_of<Result>().with_cpp_names},
-          {names_of<T>(), names_of<M>(), ignores_unknown_fields<M>, has_times_as_text<T>});
+           &codec::description_of<Result>().with_cpp_names, awaits},
+          {names_of<T>(), names.empty() ? names_of<M>() : names, ignores_unknown_fields<M>,
+           has_times_as_text<T>});
   }
   void add_output(type_hash id);
   void add_notice(type_hash id);

@@ -26,9 +26,9 @@ struct library_state {
 
 // What the node tells a machine beside its commands.
 struct log_context {
-  log_index at;           // the entry that is being applied, or else the last one
+  log_index at = {};      // the entry that is being applied, or else the last one
   uint64_t founding = 0;  // the cluster's id; 0: unknown
-  machine_version version;
+  machine_version version = {};
 };
 
 // A snapshot whose library_state is read, and converted to this program's types.

@@ -45,17 +45,18 @@ concept means_versions = std::convertible_to<decltype(T::version), version_range
   { state.supported_versions() } -> std::same_as<version_range>;
 };
 
-template <class T, class... Public>
+template <class T, class Others, class... Public>
 void check_public(types<Public...> /*all*/) {
   (
       [] {
-        if constexpr (!T::messages::template has<Public>) report<unlisted_public, T, Public>();
+        if constexpr (!T::messages::template has<Public> && !Others::template has<Public>)
+          report<unlisted_public, T, Public>();
       }(),
       ...);
 }
 
-// Those of both replicated actors and entities.
-template <class T>
+// Those of both replicated actors and entities. `Others` may be public without a handler.
+template <class T, class Others = types<>>
 void check_common_options() {
   constexpr bool has_versions = requires { T::versions; };
   if constexpr (!has_versions && means_versions<T>) report<misnamed_versions, T>();
@@ -64,7 +65,7 @@ void check_common_options() {
     report<ignored_migrate, T>();
   if constexpr (requires { requires T::messages::template has<typename T::retired>; })
     report<ignored_retired, T>();
-  check_public<T>(public_messages_of<T>());
+  check_public<T, Others>(public_messages_of<T>());
 }
 
 template <class T>

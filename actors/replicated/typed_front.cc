@@ -140,6 +140,19 @@ class typed_bundles final : public bundle_wrapper {
 
 constexpr char foreign_result_follows = 3;
 
+request_kind encoded_kind(type_hash type, bool is_read) {
+  const auto encode = [](const compat::content& m, std::string& /*scratch*/, frames& out) {
+    out.add(m.get_as<std::string>(1));
+    return std::optional<uint64_t>(0);
+  };
+  const auto respond = [](const request_result& r) {
+    const bool is_untaken = r.code == raft_errc::outcome_unknown && r.has_no_effect;
+    return caf::make_message(static_cast<uint8_t>(is_untaken ? raft_errc::not_leader : r.code),
+                             std::string(r.results.empty() ? "" : *r.results.begin()));
+  };
+  return {.is_read = is_read, .encode = encode, .respond = respond, .type = type};
+}
+
 }  // namespace
 
 std::string foreign_result::bytes() const {
@@ -159,6 +172,20 @@ front::options with_program(const actor_description& program, front::options o) 
   o.has_notices = program.decode_notice != nullptr;
   o.make_wrapper = [&program](caf::event_based_actor* self, const front::options& final) {
     return std::make_unique<typed_bundles>(self, program, final);
+  };
+  return o;
+}
+
+front::options with_encoded_requests(front::options o) {
+  for (auto& kind : o.kinds) kind = encoded_kind(kind.type, kind.is_read);
+  o.has_notices = false;  // no sender is left to get one
+  o.is_quick = true;
+  o.is_of_kind = [](const compat::content& m, const request_kind& kind) {
+    return m.match_elements<uint64_t, std::string>() &&
+           type_of_entry(m.get_as<std::string>(1)) == kind.type;
+  };
+  o.group_of = [](const compat::content& m, size_t /*groups*/) -> size_t {
+    return m.get_as<uint64_t>(0);
   };
   return o;
 }

@@ -22,5 +22,8 @@ struct foreign_result {
 // Returns `o` with the options that follow from `program`, which must outlive
 // the front.
 front::options with_program(const actor_description& program, front::options o);
+// For each of its kinds, the front then takes `(uint64_t group, std::string entry)`, and responds
+// with `(uint8_t code, std::string result)`.
+front::options with_encoded_requests(front::options o);
 
 }  // namespace troupe

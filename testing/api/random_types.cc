@@ -141,7 +141,7 @@ api_operation operation_of(const std::shared_ptr<echo>& e) {
     const auto value = message.read(request);
     respond(value.ok() ? message.reply_for(raft_errc::none, value_follows + *value)
                        : api_error(400, std::string(value.status().message())));
-    return std::function<void()>();
+    return api_call();
   };
   return made;
 }

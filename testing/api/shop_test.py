@@ -10,6 +10,8 @@ import random
 import shutil
 import signal
 import sqlite3
+import subprocess
+import tarfile
 import threading
 import unittest
 import urllib.parse
@@ -20,7 +22,7 @@ from concurrent import futures
 from testing.api import hosts
 from testing.process import ctl, nodes, programs
 
-SHOP = 'tools/examples/shop'
+SHOP, NEXT_SHOP = 'tools/examples/shop', 'testing/api/next_shop'
 STOCK = {'tea': 100_000, 'cup': 100_000, 'pot': 5}
 SEED = int(os.environ.get('TROUPE_SEED', random.randrange(1 << 30)))
 
@@ -69,7 +71,7 @@ class PaymentHandler(http.server.BaseHTTPRequestHandler):
 
 
 class ShopTest(unittest.TestCase):
-    def start(self, count, *flags):
+    def make(self, count, *flags):
         print(f'to replay the choices: --test_env=TROUPE_SEED={SEED}')
         self.payments, port = Payments(self), nodes.free_ports(count)
         join = ','.join(f'127.0.0.1:{port + i}' for i in range(count))
@@ -80,11 +82,15 @@ class ShopTest(unittest.TestCase):
                        program=SHOP) for i in range(count)]
         for host in self.cluster:
             host.command.remove(f'--troupe.id={host.number}')
+
+    def start(self, count, *flags):
+        self.make(count, *flags)
+        for host in self.cluster:
             host.start()
         for item, amount in STOCK.items():
             self.insist(f'/stock/{item}/restock', {'count': amount})
 
-    def insist(self, path, body=None):
+    def insist(self, path, body=None, expected=200):
         """Repeats the request at any host, with one key. Some answers are lost on purpose."""
         key = str(uuid.uuid4())
 
@@ -92,12 +98,25 @@ class ShopTest(unittest.TestCase):
             port = random.choice(self.cluster).api_port
             with contextlib.closing(http.client.HTTPConnection('127.0.0.1', port, 3)) as c:
                 with contextlib.suppress(OSError, http.client.HTTPException):
-                    answer = hosts.call_over(c, path, body, Idempotency_Key=key)
-                    return answer[0] not in (503, 504) and random.random() < 0.8 and answer
+                    answer = hosts.call_over(c, path, body, Idempotency_Key=key, Prefer='wait=2')
+                    return answer[0] not in (202, 503, 504) and random.random() < 0.8 and answer
             return None
         status, result = nodes.await_until(path, attempt, 180)
-        self.assertEqual(status, 200, result)
+        self.assertEqual(status, expected, result)
         return result
+
+    def begin_purchase(self, customer, card='good'):
+        """Its key is CUSTOMER-1."""
+        self.insist(f'/cart/{customer}/add', {'item': 'pot'})
+        answer = self.cluster[0].call(f'/purchase/{customer}-1/run',
+                                      {'customer': customer, 'card': card}, Prefer='respond-async')
+        self.assertEqual(answer[0], 202, answer)
+
+    def deploy(self, host, program, variant=''):
+        host.process.terminate()
+        self.assertEqual(host.end(), 0)
+        host.command[1], host.command[3] = f'AS={variant}', program
+        host.start().await_api()
 
     def keep_ordering(self, name, orders, stopped):
         rng = random.Random(f'{SEED}{name}')
@@ -107,7 +126,10 @@ class ShopTest(unittest.TestCase):
             for item, count in items.items():
                 self.insist(f'/cart/{name}/add', {'item': item, 'count': count})
             card = rng.choice(['good'] * 4 + ['declined', 'no answer']) if orders else 'no answer'
-            orders[self.insist(f'/cart/{name}/checkout', {'card': card})] = items
+            key = f'{name}-{len(orders)}'
+            status = self.insist(f'/purchase/{key}/run', {'customer': str(name), 'card': card})
+            self.assertEqual(self.insist(f'/order/{key}/view'), status)
+            orders[key] = items
 
     def cause_faults(self, reader, orders):
         def await_orders():
@@ -115,11 +137,12 @@ class ShopTest(unittest.TestCase):
             nodes.await_until('orders', lambda: len(orders) >= goal, 180)
         killed, paused, replaced = self.cluster
         await_orders()
-        self.payments.failure_rate = 1
+        self.payments.failure_rate = 0.6
         killed.kill()
         reader.kill()
         await_orders()
         self.payments.failure_rate = 0.2
+        killed.command[3] = NEXT_SHOP
         killed.start().await_api()
         reader.start()
         for stopped in reader, paused:
@@ -130,11 +153,15 @@ class ShopTest(unittest.TestCase):
         ctl.do(killed, 'may-stop', f'127.0.0.1:{replaced.raft_port}')
         replaced.kill()
         shutil.rmtree(f'{replaced.directory}/data')
+        replaced.command[3] = NEXT_SHOP
         replaced.start().await_api()
         await_orders()
-        self.payments.failure_rate = 0
         nodes.await_until('the replicas of the new host', lambda: ctl.run(
-            killed.raft_port, 'may-stop', f'127.0.0.1:{killed.raft_port}')[0] == 0, 180)
+            killed.raft_port, 'may-stop', f'127.0.0.1:{paused.raft_port}')[0] == 0, 180)
+        self.deploy(paused, NEXT_SHOP)
+        nodes.await_until('the new step', lambda: 'fraud check' in ctl.do(
+            killed, 'entity', 'purchase', list(orders)[-1]), 180)
+        self.payments.failure_rate = 0
 
     def final_states(self):
         """None while a task or call is pending."""
@@ -182,23 +209,23 @@ class ShopTest(unittest.TestCase):
         pages = f'127.0.0.1:{nodes.free_ports()}'
         self.start(1, f'--troupe.http-address={pages}', f'--read-model={nodes.make_dir()}/db')
         host, self.payments.failure_rate = self.cluster[0], 1
-        self.insist('/cart/secret/add', {'item': 'pot'})
-        self.insist('/cart/secret/checkout', {'card': 'good'})
+        self.begin_purchase('secret')
 
         def is_reported():
             ctl.do(host, 'retry-tasks')
             return '1 task keeps failing' in ctl.run(host.raft_port, 'health')[1]
         nodes.await_until('the failing task', is_reported, 120)
         task, = json.loads(ctl.do(host, '--json', 'tasks'))['tasks']
-        self.assertEqual((task['name'], task['key']), ('order/task/cancel_charge', 'secret-1'))
-        self.assertIn(task['id'], ctl.do(host, 'entity', 'order', 'secret-1'))
+        self.assertEqual((task['name'], task['key']), ('purchase/task/cancel_charge', 'secret-1'))
+        self.assertIn(task['id'], ctl.do(host, 'entity', 'purchase', 'secret-1'))
         for path in ('cluster', 'metrics'):
             with urllib.request.urlopen(f'http://{pages}/{path}') as response:
                 page = response.read().decode()
             self.assertNotRegex(page, 'secret|HTTP status')
-        for line in ('entities{type="stock"} 3', 'entity_tasks{type="order"} 1',
+        for line in ('entities{type="stock"} 3', 'entity_tasks{type="purchase"} 1',
+                     'workflow_runs{type="purchase",phase="open"} 1',
                      'entity_request_errors_total{type="cart",message="add"} 0',
-                     'entity_handler_errors_total{type="order",message="task/charge"} 3'):
+                     'entity_handler_errors_total{type="purchase",message="task/charge"} 3'):
             self.assertIn(f'troupe_{line}\n', page)
         for series in ('request_seconds_count{type="cart",message="add"}', 'bytes{type="stock"}',
                        'handler_seconds_count{type="cart",message="add"}'):
@@ -206,6 +233,8 @@ class ShopTest(unittest.TestCase):
         ctl.do(host, 'fail-task', task['id'])
         self.assertEqual(ctl.do(host, 'tasks'), 'no task is pending\n')
         ctl.do(host, 'health')
+        self.assertIn("the step 'cancel the charge' has failed",
+                      self.insist('/purchase/secret-1/result', expected=422)['error'])
         self.assertEqual(self.insist('/stock/pot/view'), STOCK['pot'])
         host.process.terminate()
         self.assertEqual(host.end(), 0)
@@ -214,8 +243,7 @@ class ShopTest(unittest.TestCase):
         self.start(1)
         host, self.payments.failure_rate = self.cluster[0], 0
         self.payments.answers.clear()
-        self.insist('/cart/ann/add', {'item': 'pot'})
-        self.insist('/cart/ann/checkout', {'card': 'good'})
+        self.begin_purchase('ann')
         nodes.await_until('an attempt', lambda: self.payments.attempts, 120)
         ctl.do(host, 'entities', 'freeze')
         frozen = ctl.do(host, 'entities', 'export', '-')
@@ -225,15 +253,64 @@ class ShopTest(unittest.TestCase):
         ctl.do(host, 'entities', 'thaw')
         nodes.await_until('the last task', self.final_states, 120)
 
+    def test_a_careless_release_is_refused_by_the_check_and_stops_a_run_until_its_correction(self):
+        self.start(1)
+        host, self.payments.failure_rate = self.cluster[0], 0
+        self.payments.answers.clear()
+        self.begin_purchase('ann')
+        nodes.await_until('an attempt', lambda: self.payments.attempts, 120)
+        backup, difference = nodes.make_dir() + '/backup', '`fraud check` in place of `charge`'
+        ctl.do(host, 'backup', backup)
+        for against in f'127.0.0.1:{host.raft_port}', backup:
+            for variant, code in ('careless', 1), ('careful', 0):
+                done = subprocess.run([NEXT_SHOP, f'--troupe.check-against={against}'], text=True,
+                                      env={'AS': variant}, capture_output=True, check=False)
+                self.assertEqual((done.returncode, difference in done.stdout), (code, code == 1),
+                                 done.stdout)
+        host.kill()
+        host.command[1], host.command[3] = 'AS=careless', NEXT_SHOP
+        host.start().await_api()
+        self.payments.answers.set()
+        nodes.await_until('the failure',
+                          lambda: difference in ctl.run(host.raft_port, 'failures')[1], 120)
+        run = json.loads(ctl.do(host, 'entity', 'purchase', 'ann-1'))['state']
+        self.assertEqual((run['phase'], run['steps'][0]['answer'], run['steps'][3]['name']),
+                         ('stopped', {'pot': 1}, 'charge'))
+        self.deploy(host, NEXT_SHOP, 'careful')
+        nodes.await_until('a leader',
+                          lambda: ctl.run(host.raft_port, 'retry-failures')[0] == 0, 120)
+        # On a slow machine, all attempts may have timed out.
+        self.assertIn(self.insist('/purchase/ann-1/result'), ('paid', 'payment failed'))
+        self.assertEqual(len(self.payments.charges), 1)
+        self.assertNotIn('ann-1', ctl.do(host, 'failures'))
+
+    def test_the_orders_of_the_first_release_open_and_those_under_way_end(self):
+        self.make(1)
+        host, self.payments.failure_rate = self.cluster[0], 0
+        with tarfile.open('testing/api/shop-0.6.0.tar.xz') as archive:
+            archive.extractall(host.directory)
+        subprocess.run([nodes.CTL, 'restore', f'{host.directory}/backup', f'{host.directory}/data',
+                        f'1=127.0.0.1:{host.raft_port}'], check=True)
+        host.start()
+        self.assertEqual(self.insist('/order/ann-1/view'), 'paid')
+        nodes.await_until('the order that was paying',
+                          lambda: self.insist('/order/bob-1/view') == 'paid', 120)
+        self.assertEqual(self.insist('/purchase/cy-1/run', {'customer': 'cy', 'card': 'good'}),
+                         'paid')
+        self.assertEqual(self.insist('/stock/tea/view'), 10 - 1 - 2 - 3)
+
     def test_the_feed_and_the_commands_for_tasks_serve_the_shards_that_are_left(self):
         self.start(1)
-        host, self.payments.failure_rate = self.cluster[0], 1
-        self.insist('/cart/ann/add', {'item': 'pot'})
-        self.insist('/cart/ann/checkout', {'card': 'good'})
+        host, self.payments.failure_rate = self.cluster[0], 0
+        self.insist('/cart/bob/add', {'item': 'tea'})
+        self.insist('/purchase/bob-1/run', {'customer': 'bob', 'card': 'good'})
+        self.payments.failure_rate = 1
+        self.begin_purchase('ann')
         nodes.await_until('the compensation', lambda: ctl.do(host, 'retry-tasks')
                           and 'cancel_charge' in ctl.do(host, 'tasks'), 120)
-        own = json.loads(ctl.do(host, 'entity', 'order', 'ann-1'))['shard']
-        lost = 'entities-2' if own == 'entities-1' else 'entities-1'
+        used = {json.loads(ctl.do(host, 'entity', 'order', key))['shard']
+                for key in ('ann-1', 'bob-1')}
+        lost = min({'entities-1', 'entities-2', 'entities-3'} - used)
         ctl.do(host, '--yes', 'remove-group', lost)
         host.process.terminate()
         self.assertEqual(host.end(), 0)
@@ -244,7 +321,7 @@ class ShopTest(unittest.TestCase):
 
         def has_order():
             with contextlib.closing(sqlite3.connect(f'file:{database}?mode=ro', uri=True)) as db:
-                return list(db.execute('SELECT key FROM orders')) == [('ann-1',)]
+                return list(db.execute('SELECT key FROM orders')) == [('bob-1',)]
         log = pathlib.Path(host.directory, 'log')
         nodes.await_until('the problem', lambda: b'model is incomplete' in log.read_bytes(), 120)
         nodes.await_until('the read model', has_order, 120)

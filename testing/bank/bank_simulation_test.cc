@@ -3,6 +3,7 @@
 #include "testing/bank/customers.h"
 #include "testing/bank/expect_no_failure.h"
 #include "testing/bank/lock_users.h"
+#include "testing/bank/orders.h"
 #include "testing/bank/payments.h"
 #include "testing/bank/transfers.h"
 
@@ -19,6 +20,10 @@ TEST(bank_simulation_test, transfers_between_two_groups_neither_make_nor_lose_mo
 
 TEST(bank_simulation_test, payments_between_entities_neither_make_nor_lose_money) {
   expect_no_failure(entity_payments, "--entities", 60, 20);
+}
+
+TEST(bank_simulation_test, workflows_conserve_stock_and_charge_once_and_waiters_get_the_newest) {
+  expect_no_failure(workflow_orders, "--workflows", 60, 20);
 }
 
 TEST(bank_simulation_test, no_lock_has_two_holders) {

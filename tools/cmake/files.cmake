@@ -30,6 +30,7 @@ set(troupe_library_units
     actors/core/vote_order.cc
     actors/core/vote_times.cc
     actors/core/window.cc"
+  "actors/entities/api/entities_api.cc"
   "actors/entities/entities.cc
     actors/entities/handle_description.cc
     actors/entities/hosted_shard.cc
@@ -77,6 +78,10 @@ set(troupe_library_units
     actors/entities/tasks/task_courier.cc
     actors/entities/tasks/task_runner.cc
     actors/entities/tasks/worker_threads.cc"
+  "actors/entities/workflows/journal.cc
+    actors/entities/workflows/journal_report.cc
+    actors/entities/workflows/replay.cc
+    actors/entities/workflows/workflow_run.cc"
   "actors/hosts/admin_threads.cc
     actors/hosts/all_groups.cc
     actors/hosts/backup_list.cc
@@ -172,7 +177,8 @@ set(troupe_library_units
     actors/operations/api/api_operation.cc
     actors/operations/api/api_port.cc
     actors/operations/api/openapi.cc
-    actors/operations/api/token_file.cc"
+    actors/operations/api/token_file.cc
+    actors/operations/api/wait_headers.cc"
   "actors/operations/http/connection.cc
     actors/operations/http/listener.cc
     actors/operations/http/request.cc
@@ -320,6 +326,7 @@ set(troupe_library_units
     actors/replicated/agreement/release_review.cc
     actors/replicated/agreement/type_agreement.cc"
   "actors/replicated/api/encoded_front.cc
+    actors/replicated/api/http_waiter.cc
     actors/replicated/api/json_message.cc
     actors/replicated/api/other_programs.cc
     actors/replicated/api/public_messages.cc"
@@ -372,6 +379,11 @@ set(troupe_library_units
     actors/replicated/types/schema.cc
     actors/replicated/types/value_hash.cc
     actors/replicated/types/value_size.cc"
+  "actors/replicated/waiting/change_poller.cc
+    actors/replicated/waiting/change_ring.cc
+    actors/replicated/waiting/read_watcher.cc
+    actors/replicated/waiting/waiters.cc
+    actors/replicated/waiting/watched_reads.cc"
   "actors/runtime/compat/errors.cc
     actors/runtime/compat/io.cc
     actors/runtime/compat/middleman.cc
@@ -625,6 +637,7 @@ set(troupe_headers
   "actors/core/window.h"
   "actors/cow_map.h"
   "actors/entities.h"
+  "actors/entities/api/entities_api.h"
   "actors/entities/entity_check.h"
   "actors/entities/entity_effects.h"
   "actors/entities/handle/change_reader.h"
@@ -684,6 +697,12 @@ set(troupe_headers
   "actors/entities/tasks/task_runner.h"
   "actors/entities/tasks/task_worker.h"
   "actors/entities/tasks/worker_threads.h"
+  "actors/entities/workflows/flow.h"
+  "actors/entities/workflows/journal.h"
+  "actors/entities/workflows/journal_report.h"
+  "actors/entities/workflows/replay.h"
+  "actors/entities/workflows/workflow_messages.h"
+  "actors/entities/workflows/workflow_run.h"
   "actors/entity.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
@@ -796,6 +815,7 @@ set(troupe_headers
   "actors/operations/api/api_port.h"
   "actors/operations/api/openapi.h"
   "actors/operations/api/token_file.h"
+  "actors/operations/api/wait_headers.h"
   "actors/operations/http/boost.h"
   "actors/operations/http/connection.h"
   "actors/operations/http/listener.h"
@@ -1003,6 +1023,7 @@ set(troupe_headers
   "actors/replicated/agreement/release_review.h"
   "actors/replicated/agreement/type_agreement.h"
   "actors/replicated/api/encoded_front.h"
+  "actors/replicated/api/http_waiter.h"
   "actors/replicated/api/json_message.h"
   "actors/replicated/api/other_programs.h"
   "actors/replicated/api/public_messages.h"
@@ -1092,6 +1113,11 @@ set(troupe_headers
   "actors/replicated/types/value_size.h"
   "actors/replicated/types/value_walk.h"
   "actors/replicated/types/writer.h"
+  "actors/replicated/waiting/change_poller.h"
+  "actors/replicated/waiting/change_ring.h"
+  "actors/replicated/waiting/read_watcher.h"
+  "actors/replicated/waiting/waiters.h"
+  "actors/replicated/waiting/watched_reads.h"
   "actors/replicated_actor.h"
   "actors/restore.h"
   "actors/runtime/compat/actor.h"
@@ -1135,6 +1161,8 @@ set(troupe_headers
   "actors/tasks.h"
   "actors/transport.h"
   "actors/transport_network.h"
+  "actors/waiting.h"
+  "actors/workflow.h"
   "actors/wrapper_hooks.h"
   "proto/batch.h"
   "proto/check.h"

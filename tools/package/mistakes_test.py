@@ -45,9 +45,10 @@ class MistakesTest(unittest.TestCase):
         # g++ names the types some lines before the error.
         for compiler, error in (
                 ('g++', r'(?:In instantiation of (?s:.*?))? error: .*'),
-                ('clang++-19', r' error: .*')):
+                ('clang++-19 -ferror-limit=0', r' error: .*')):
             with self.subTest(compiler):
-                said = _run(compiler, '-fsyntax-only', '-w', _REFUSED, *_flags('--cflags')).stderr
+                said = _run(*compiler.split(), '-fsyntax-only', '-w', _REFUSED,
+                            *_flags('--cflags')).stderr
                 self.assert_says_exactly(re.findall(error, said), expected)
                 self.assertLess(said.count('\n'), _MAX_LINES_PER_ERROR * len(expected))
 

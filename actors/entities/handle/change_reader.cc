@@ -8,15 +8,17 @@
 #include "actors/protocol/messages/alarm.h"
 #include "actors/replicated/handler.h"
 #include "actors/replicated/types/own_request.h"
+#include "actors/replicated/waiting/read_watcher.h"
 #include "actors/runtime/compat/actor.h"
+#include "actors/runtime/compat/monitor_owner.h"
 #include "caf/actor_system.hpp"
 #include "caf/event_based_actor.hpp"
+#include "caf/send.hpp"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
 namespace {
 
-constexpr std::chrono::milliseconds feed_poll_interval(100);
 // For so long the changes of some shards wait for the answers of the others.
 constexpr std::chrono::seconds wait_for_slow_shards(1);
 
@@ -44,18 +46,23 @@ class change_reader final : public compat::event_actor {
 
   const char* name() const override { return "change_reader"; }
   caf::behavior make_behavior() override {
+    set_down_handler([this](const caf::down_msg&) { quit(); });
     return {[this](const read_changes& m) {
               promise_ = make_response_promise();
+              if (const auto& reader = current_sender())
+                compat::monitor_owner(this, caf::actor_cast<caf::actor>(reader));
               begin(m);
               return caf::delegated<caf::message>();
             },
+            [this](uint64_t changed_shard) { ask(changed_shard); },
             [this](const tick& t) {
-              if (!alarm_.on_tick(this, t)) return;
-              if (is_ready()) return respond_with_page();
-              poll();
+              if (alarm_.on_tick(this, t)) respond_if_ready();
             }};
   }
-  void on_exit() override { front_ = nullptr; }
+  void on_exit() override {
+    waiters_.clear();
+    front_ = nullptr;
+  }
 
  private:
   void begin(const read_changes& m) {
@@ -67,7 +74,20 @@ class change_reader final : public compat::event_actor {
     waits_until_ = began_ + std::clamp<duration>(m.wait, {}, std::chrono::minutes(1));
     positions_ = *std::move(at);
     if (positions_.size() != shards_) start_over();
-    poll();
+    for (size_t shard = 0; shard < shards_; ++shard) {
+      if (m.wait > duration())
+        ask_at_each_change(shard);
+      else
+        ask(shard);
+    }
+  }
+
+  // The first call comes when no later change can be missed.
+  void ask_at_each_change(size_t shard) {
+    const auto then = [shard, self = caf::actor_cast<caf::actor>(ctrl())](const watched_answer&) {
+      caf::anon_send(self, uint64_t{shard});
+    };
+    waiters_.push_back(add_waiter(front_, shard, {id_of_name(type_.name), ""}, then));
   }
 
   void start_over() {
@@ -77,16 +97,13 @@ class change_reader final : public compat::event_actor {
   }
 
   // A front answers each request within its own timeout.
-  void poll() {
-    alarm_.set(this, clock().now() + feed_poll_interval);
-    if (!page_.all.empty()) return;
-    for (size_t shard = 0; shard < shards_; ++shard) {
-      if (!asked_.insert(shard).second) continue;
-      const change_query asked{id_of_name(type_.name), positions_[shard]};
-      request(front_, caf::infinite, uint64_t{shard}, codec::encode(asked))
-          .then([this, shard](const std::string& result) { on_answer(shard, result); },
-                [this, shard](const caf::error& why) { on_answer(shard, error_result(why)); });
-    }
+  void ask(size_t shard) {
+    if (!page_.all.empty() && answered_.contains(shard)) return;
+    if (!asked_.insert(shard).second) return static_cast<void>(outdated_.insert(shard));
+    const change_query asked{id_of_name(type_.name), positions_[shard]};
+    request(front_, caf::infinite, uint64_t{shard}, codec::encode(asked))
+        .then([this, shard](const std::string& result) { on_answer(shard, result); },
+              [this, shard](const caf::error& why) { on_answer(shard, error_result(why)); });
   }
 
   void on_answer(size_t shard, const std::string& result) {
@@ -106,7 +123,18 @@ class change_reader final : public compat::event_actor {
       return fail(make_error(raft_errc::precondition_failed,
                              absl::StrCat("this program cannot read the feed: ", added.message())));
     }
-    if (is_ready()) respond_with_page();
+    if (!respond_if_ready() && outdated_.erase(shard) != 0) ask(shard);
+  }
+
+  // Otherwise a later answer of a shard, or the alarm, makes it ready.
+  bool respond_if_ready() {
+    const bool responds = is_ready();
+    const auto end = page_.all.empty() ? waits_until_ : began_ + wait_for_slow_shards;
+    if (responds)
+      respond_with_page();
+    else if (clock().now() < end)
+      alarm_.set(this, end);
+    return responds;
   }
 
   absl::Status add(size_t shard, change_page page) {
@@ -127,15 +155,15 @@ class change_reader final : public compat::event_actor {
 
   bool is_ready() {
     const auto now = clock().now();
-    if (!page_.all.empty()) return asked_.empty() || now >= began_ + wait_for_slow_shards;
-    return answered_.size() == shards_ &&
-           (!page_.problem.empty() || page_.starts_over || now >= waits_until_);
+    const bool has_all = answered_.size() == shards_;
+    if (!page_.all.empty()) return has_all || now >= began_ + wait_for_slow_shards;
+    return has_all && (!page_.problem.empty() || page_.starts_over || now >= waits_until_);
   }
 
   void respond_with_page() {
     if (!page_.problem.empty() && page_.all.empty())
       return fail(make_error(raft_errc::not_ready, page_.problem));
-    for (const auto shard : asked_)
+    for (size_t shard = 0; shard < shards_; ++shard)
       if (!page_.all.empty() && !answered_.contains(shard))
         page_.problem = group_of_shard(shard) + ": no answer in time";
     page_.cursor = cursor_of(positions_, type_.name);
@@ -157,6 +185,8 @@ class change_reader final : public compat::event_actor {
   alarm alarm_;
   feed_positions positions_;
   std::set<size_t> asked_, answered_, caught_up_;  // shards
+  std::set<size_t> outdated_;                      // those that have changed since they were asked
+  std::vector<std::shared_ptr<void>> waiters_;
   feed_type::encoded page_;
 };
 

@@ -50,14 +50,19 @@ concept has_feed = std::is_pointer_v<decltype(&E::feed_retention)> && requires {
 struct feed_type {
   using encoded = changes<std::string>;
 
-  template <class E>
+  template <class E, bool Encodes = false>
   static const feed_type* of() {
     static const auto* const made =
-        new feed_type{log_name_of<E>(), codec::description_of<E>().schema, decode_as<E>};
+        new feed_type{log_name_of<E>(), codec::description_of<E>().schema, decode_as<E, Encodes>};
     return made;
   }
-
+  // Its response is the bytes of a changes<E>, which then needs no type id.
   template <class E>
+  static const feed_type* encoding() {
+    return of<E, true>();
+  }
+
+  template <class E, bool Encodes>
   static caf::message decode_as(encoded page) {
     changes<E> typed{
         page.starts_over, {}, std::move(page.cursor), page.is_caught_up, std::move(page.problem)};
@@ -70,7 +75,10 @@ struct feed_type {
         return caf::make_message(make_error(raft_errc::precondition_failed,
                                             "this program cannot load a state of the feed"));
     }
-    return caf::make_message(std::move(typed));
+    if constexpr (Encodes)
+      return caf::make_message(codec::encode(typed));
+    else
+      return caf::make_message(std::move(typed));
   }
 
   std::string name, schema;

@@ -15,7 +15,7 @@ void shard_account::update(const shard_store& store, const idempotency_table& ke
   for (const auto type : store.program().type_ids()) {
     type_usage now;
     if (const auto* table = store.table_of(type))
-      now = {std::ssize(table->states()), static_cast<int64_t>(table->bytes())};
+      now = {std::ssize(table->states()), static_cast<int64_t>(table->bytes()), 0, table->runs()};
     for (const auto& [task, queue] : store.content().tasks.by_type())
       if (store.program().messages().at(task).entity == type) now.tasks += std::ssize(queue);
     host_->metrics.replace_usage(type, std::exchange(types_[type], now), now);

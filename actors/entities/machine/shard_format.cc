@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/entities/program/shard_requests.h"
+#include "actors/protocol/messages/errors.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -34,6 +35,7 @@ std::string_view privileged_name(shard_request what, uint64_t field) {
     case shard_request::fail_task:
       return "fail-task";
     case shard_request::summary:
+    case shard_request::review_runs:
     case shard_request::export_page:
       return "entities";
     case shard_request::check_import:
@@ -69,6 +71,18 @@ std::string_view shard_format::privileged_command(std::string_view command) cons
   const auto what = shard_request_in(*own);
   return what ? privileged_name(*what, own->as<own_request::other>()->field)
               : actor_format::privileged_command(command);
+}
+
+command_format::release_review shard_format::review_state(machine& loaded) const {
+  using findings = std::pair<std::vector<std::string>, std::vector<std::string>>;
+  frames answer;
+  loaded.query(bytes_of({for_shard(shard_request::review_runs)}), answer);
+  if (auto found = value_in_result<findings>(*answer.begin()))
+    return {std::move(found->first), std::move(found->second)};
+  // A shard that logs requests knows no such query, and has no runs.
+  const auto why = error_in(*answer.begin());
+  if (why == raft_errc::invalid) return {};
+  return {{"its runs cannot be replayed: " + to_text(why)}};
 }
 
 std::optional<std::string_view> members_in(frames_view commands) {

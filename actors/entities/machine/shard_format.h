@@ -16,6 +16,7 @@ class shard_format : public actor_format {
   bool logs_outcomes() const override { return true; }
   frames opening_for(const readers& members) const override;
   std::string_view privileged_command(std::string_view command) const override;
+  release_review review_state(machine& loaded) const override;
 };
 
 inline constexpr uint32_t opening_size = 2;

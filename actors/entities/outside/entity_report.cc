@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/entities/replica/shard_draft.h"
+#include "actors/entities/workflows/journal_report.h"
 #include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/json/json.h"
 #include "storage/try.h"
@@ -133,6 +134,13 @@ absl::StatusOr<std::string> report_state(const shard_store& store, const entity_
   return state ? codec::to_json(*store.program().at(entity.type).parsed, *state) : "null";
 }
 
+absl::StatusOr<std::string> readable_state(const shard_store& store, const entity_id& entity) {
+  const auto& type = store.program().at(entity.type);
+  if (!type.is_workflow) return report_state(store, entity);
+  TROUPE_TRY_LET(const auto state, shard_draft(store, {}).load(entity));
+  return state ? report_run(type, *state) : "null";
+}
+
 // A list that is cut short makes the line too long.
 absl::StatusOr<std::string> exported_line(const shard_store& store, const entity_id& entity) {
   const effect_list all(store, SIZE_MAX, max_entity_line_bytes);
@@ -164,7 +172,7 @@ absl::StatusOr<std::string> report_entity(const shard_store& store, const std::s
                                           const std::string& key) {
   TROUPE_TRY_LET(const auto id, store.program().type_named(type));
   const entity_id entity{id, key};
-  TROUPE_TRY_LET(const auto state, report_state(store, entity));
+  TROUPE_TRY_LET(const auto state, readable_state(store, entity));
   const effect_list first(store, 100, 1 << 20);
   return absl::StrCat(begin_object(store, entity), R"(,"shard":)", json_of_text(store.group()),
                       R"(,"state":)", state, R"(,"timers":)", first.timers_of(entity).with_count(),

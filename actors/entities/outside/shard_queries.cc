@@ -8,6 +8,7 @@
 #include "actors/entities/outside/entity_report.h"
 #include "actors/entities/outside/shard_feed.h"
 #include "actors/entities/outside/shard_tasks.h"
+#include "actors/entities/workflows/journal_report.h"
 #include "actors/protocol/recorder/key_text.h"
 
 namespace troupe::entity_detail {
@@ -58,6 +59,14 @@ std::string answer_query(const shard_store& store, const own_entry& query) {
       return result_with(check_import(store, payload_of<std::vector<std::string>>(query)));
     case shard_request::set_aside_calls:
       return result_with(list_set_aside(store));
+    case shard_request::changed_topics:
+      static_assert(shard_request::changed_topics == shard_request{changed_topics_query});
+      return result_with(
+          store.recent_changes().changed_after(log_index(query.as<own_request::other>()->field)));
+    case shard_request::review_runs: {
+      const auto [refusals, warnings] = review_runs(store);
+      return result_with(std::tie(refusals, warnings));
+    }
     default:
       return "";
   }

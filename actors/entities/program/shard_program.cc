@@ -26,6 +26,9 @@ void shard_program::add_type(entity_type type) {
   type.parsed = codec::schema::parse(type.schema);
   versions_.oldest = std::max(versions_.oldest, type.versions.oldest);
   versions_.newest = std::max(versions_.newest, type.versions.newest);
+  if (type.collection)
+    description_.types.public_forms.value()[id_of_name(type.name + listing_suffix)] =
+        type.collection->form;
   const auto id = type_ids_.emplace_back(id_of_name(type.name));
   types_[id] = std::move(type);
   // A type that has `migrate` and no `versions` relies on those of the other types.

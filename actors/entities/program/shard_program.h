@@ -2,6 +2,7 @@
 // States and messages are bytes in the program's own types.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,6 +15,26 @@
 namespace troupe::entity_detail {
 
 class entity_write;
+
+// The first byte of a workflow's state, so that replicas count runs without the program's code.
+enum class run_phase : uint8_t { none, open, stopped, finished, failed, cancelled };
+inline constexpr std::array run_phase_names{"none",     "open",   "stopped",
+                                            "finished", "failed", "cancelled"};
+using run_counts = std::array<int64_t, run_phase_names.size()>;
+
+// For a state of another type it means nothing.
+inline run_phase phase_in(std::string_view state) {
+  const auto first = state.empty() ? uint8_t{0} : static_cast<uint8_t>(state.front());
+  return first < run_phase_names.size() ? run_phase{first} : run_phase::none;
+}
+
+// What the API port needs for the listing and the feed of one type.
+struct public_collection {
+  public_form form;                        // its messages are those of the two that are public
+  std::vector<request_kind> kinds = {};    // for a front
+  const feed_type* feed = nullptr;         // its responses are encoded; null unless it is public
+  const codec::schema* changes = nullptr;  // of those responses
+};
 
 struct entity_type {
   std::string name;                // in the log
@@ -32,6 +53,8 @@ struct entity_type {
 
   std::string schema = {};
   parsed_schema parsed = {};
+  bool is_workflow = false;
+  std::optional<public_collection> collection = {};
 };
 
 struct entity_handler {

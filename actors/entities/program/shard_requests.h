@@ -40,6 +40,8 @@ enum class shard_request : uint8_t {
   export_page = 33,      // with an export_query, for an exported_page
   check_import = 34,     // as import_lines
   set_aside_calls = 37,  // for entity_failures
+  changed_topics = 39,   // as changed_topics_query
+  review_runs = 40,      // for the refusals and the warnings of a release_review
 };
 
 // For own_entry::request.

@@ -21,7 +21,10 @@ std::string label_of_message(absl::string_view name, const std::string& type) {
 }  // namespace
 
 entity_metrics::entity_metrics(const shard_program& program) {
-  for (const auto id : program.type_ids()) types_[id].name = program.at(id).name;
+  for (const auto id : program.type_ids()) {
+    types_[id].name = program.at(id).name;
+    types_[id].is_workflow = program.at(id).is_workflow;
+  }
   const auto add = [&](type_hash id, type_hash entity) {
     auto& counted = messages_[{id, entity}];
     counted.type = program.at(entity).name;
@@ -60,6 +63,8 @@ void entity_metrics::replace_usage(type_hash type, const type_usage& before,
   sum.count += now.count - before.count;
   sum.bytes += now.bytes - before.bytes;
   sum.tasks += now.tasks - before.tasks;
+  for (size_t i = 0; sum.is_workflow && i < sum.runs.size(); ++i)
+    sum.runs[i] += now.runs[i] - before.runs[i];
 }
 
 void entity_metrics::add_to(exposition& to) const {
@@ -72,6 +77,10 @@ void entity_metrics::add_to(exposition& to) const {
   each_type(&of_type::bytes);
   to.gauge("troupe_entity_tasks", "Their tasks that have had no response yet.");
   each_type(&of_type::tasks);
+  to.gauge("troupe_workflow_runs", "Runs of workflows in the replicas on this host.");
+  for (const auto& [id, t] : types_)
+    for (size_t i = 1; t.is_workflow && i < t.runs.size(); ++i)
+      to.add(static_cast<uint64_t>(t.runs[i]), {{"type", t.name}, {"phase", run_phase_names[i]}});
   to.histogram("troupe_entity_request_seconds",
                "Latency of the requests through this host's handles and API port.");
   for (const auto& [id, m] : messages_)
@@ -101,12 +110,18 @@ std::string entity_metrics::timings::json() const {
                       longest_ns.load(), "}");
 }
 
+std::string entity_metrics::of_type::json() const {
+  auto text = absl::StrCat(R"({"type":)", codec::json_of_text(name), R"(,"count":)", count.load(),
+                           R"(,"bytes":)", bytes.load(), R"(,"tasks":)", tasks.load());
+  for (size_t i = 1; is_workflow && i < runs.size(); ++i)
+    absl::StrAppend(&text, ",\"", run_phase_names[i], "\":", runs[i].load());
+  return text + "}";
+}
+
 std::string entity_metrics::json() const {
   using codec::json_of_text;
   std::set<std::string> types, messages;
-  for (const auto& [id, t] : types_)
-    types.insert(absl::StrCat(R"({"type":)", json_of_text(t.name), R"(,"count":)", t.count.load(),
-                              R"(,"bytes":)", t.bytes.load(), R"(,"tasks":)", t.tasks.load(), "}"));
+  for (const auto& [id, t] : types_) types.insert(t.json());
   for (const auto& [id, m] : messages_)
     messages.insert(absl::StrCat(R"({"type":)", json_of_text(m.type), R"(,"message":)",
                                  json_of_text(m.name), R"(,"requests":)", m.requests.json(),

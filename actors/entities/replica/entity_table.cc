@@ -51,6 +51,7 @@ void entity_table::count(const std::string& key, const std::string& value, int s
   else
     changes_.remove_stored(state.change, key);
   layouts_[state.layout].states += sign;
+  runs_[static_cast<size_t>(phase_in(state.bytes))] += sign;
   bytes_ += sign * (key.size() + value.size() + overhead);
 }
 

@@ -40,6 +40,7 @@ class entity_table {
   // The state must be in the newest layout.
   void put(const std::string& key, std::string_view state);
   void erase(const std::string& key, log_time now);
+  const run_counts& runs() const { return runs_; }  // if it is of a workflow
   size_t bytes() const { return bytes_ + changes_.bytes(); }
 
   // Does nothing if it has begun, or if `retention_ms` is 0.
@@ -100,6 +101,7 @@ class entity_table {
   state_map states_;
   change_index changes_;
   size_t bytes_ = 0;
+  run_counts runs_ = {};
   bool is_retired_ = false;  // it follows from the agreed types
   std::optional<std::string> migrates_from_;
 };

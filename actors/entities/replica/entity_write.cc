@@ -161,6 +161,7 @@ void retry_later(const shard_draft& shard, const addressed_message& m, handled_m
 
 // -- entity_write ---------------------------------------------------------------------------------
 
+const shard_program& entity_write::program() const { return shard_.program(); }
 log_time entity_write::now() const { return shard_.now(); }
 std::chrono::milliseconds entity_write::calendar_time() const { return shard_.calendar_time(); }
 uint64_t entity_write::version() const { return shard_.store().version_of(self().type); }

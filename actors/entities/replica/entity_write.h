@@ -108,6 +108,9 @@ class entity_write {
   const std::optional<std::string>& state() const { return state_; }
   const entity_id& self() const { return message_.to; }
   const std::string& sender() const { return message_.from.key; }
+  type_hash sender_type() const { return message_.from.type; }
+  const shard_program& program() const;
+  caf::error check_task() const { return limits_.check_task(); }
   log_time now() const;
   // Since the Unix epoch. Log time may be ahead of it.
   std::chrono::milliseconds calendar_time() const;

@@ -105,6 +105,7 @@ void shard_store::load(shard_content content) {
   usage_ = queue_usage(static_cast<int64_t>(entity_write::max_waiting_calls *
                                             entity_write::bytes_per_call / program_.shard_count()));
   progress_.clear();
+  recent_changes_.reset(context_.at);
   const auto count_waiting = [this](const std::string& entry) {
     if (const auto m = program_.address(entry))
       usage_.add(timer_queue, m->to, queue_usage::size_in(timer_queue, entry));
@@ -153,6 +154,8 @@ void shard_store::change_state(const entity_id& entity, const state_change& chan
   if (change.how == kind::none) return;
   auto& table =
       content_.tables.try_emplace(entity.type, program_.at(entity.type).schema).first->second;
+  recent_changes_.add(context_.at, topic_of_key(entity.key));
+  if (table.changes().has_begun()) recent_changes_.add(context_.at, entity.type);
   if (change.how == kind::erased) return table.erase(entity.key, asked().now());
   if (change.how == kind::whole) return table.put(entity.key, change.bytes);
   const auto before = table.find(entity.key);

@@ -13,6 +13,7 @@
 #include "actors/entities/replica/set_aside_table.h"
 #include "actors/entities/replica/task_table.h"
 #include "actors/replicated/library_state.h"
+#include "actors/replicated/waiting/change_ring.h"
 
 namespace troupe::entity_detail {
 
@@ -77,6 +78,7 @@ class shard_store {
 
   bool sets_calls_aside() const { return cluster_ >= cluster_version::set_aside_calls; }
   bool logs_attempts() const { return cluster_ >= cluster_version::task_attempts; }
+  const change_ring& recent_changes() const { return recent_changes_; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.
   std::optional<log_time> last_progress(queue_id calls) const;
@@ -128,6 +130,7 @@ class shard_store {
   cluster_version cluster_ = cluster_version::none;
   translator from_agreed_;
   queue_usage usage_{0};
+  change_ring recent_changes_;
   std::map<queue_id, log_time> progress_;
 };
 

@@ -52,8 +52,10 @@ absl::Status check_backup(const std::string& file, machine& program, check_findi
     machine_rules rules(program, config);
     if (const auto loaded = load_backup(**backup, program, rules); !loaded.ok())
       return absl::FailedPreconditionError(loaded.message());
-    if (const auto format = program.format())
+    if (const auto format = program.format()) {
       found.add(format->review_release({format->description_in_snapshot(program)}));
+      found.add(format->review_state(program));
+    }
     return absl::OkStatus();
   } catch (const std::exception& e) {
     return absl::FailedPreconditionError(e.what());
@@ -225,7 +227,9 @@ class running_cluster {
           core::compare_results(replayed[own->snapshot], data.results, own->snapshot);
       if (known.reached > own->snapshot && known.reached >= view.applied && !known.difference)
         continue;
-      TROUPE_TRY(replay_member(data, *make(), config));
+      const auto replica = make();
+      TROUPE_TRY(replay_member(data, *replica, config));
+      found.add(program.format()->review_state(*replica));
       replayed[own->snapshot] = data.results;
     }
     for (const auto& [id, member] : left) not_replayed_.insert(id);

@@ -21,4 +21,8 @@ http::reply api_error(int status, const std::string& why, api_effect effect) {
           status == 503 || status == 429 ? "Retry-After: 1\r\n" : ""};
 }
 
+http::reply too_many_waiters() {
+  return api_error(503, "half of api-max-connections are waiting already");
+}
+
 }  // namespace troupe

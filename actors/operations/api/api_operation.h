@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/operations/api/wait_headers.h"
 #include "actors/operations/http/listener.h"
 
 namespace troupe {
@@ -20,6 +21,13 @@ struct api_request {
   std::string_view body = {};
   std::string idempotency_key = {};                             // empty: none
   std::vector<std::pair<std::string, std::string>> query = {};  // decoded; only without a body
+  wait_headers waiting = {};
+  const http::listener* port = nullptr;  // says whether it can hold the request
+};
+
+struct api_call {
+  std::function<void()> send = nullptr;  // runs when the port has taken all requests that are ready
+  http::handler::pending pending = {};
 };
 
 struct api_operation {
@@ -34,9 +42,11 @@ struct api_operation {
   std::vector<std::string> former_types = {}, former_messages = {};
   std::string schemas = "{}";         // JSON, for the components of OpenAPI
   std::string query_parameters = {};  // JSON, for a GET in OpenAPI; empty: it describes none
-  // Returns the function that sends the request, or null if it has responded already. Both run in
-  // the port's thread, and must not block.
-  std::function<std::function<void()>(const api_request& request, http::responder respond)> call;
+  bool has_tags = false;    // its answers have an ETag, and a caller can wait for the next one
+  bool awaits_run = false;  // it answers 202 while a workflow is open
+  bool can_wait = false;    // for `Prefer`
+  // It runs in the port's thread, as does what it returns, and must not block.
+  std::function<api_call(const api_request& request, http::responder respond)> call;
 };
 
 // Responds to a request that this program does not know: with `refusal`, or with 503 if a rollout
@@ -48,5 +58,7 @@ enum class api_effect : uint8_t { none, possible };
 
 // Every error of the port has this form. `why` may have any bytes.
 http::reply api_error(int status, const std::string& why, api_effect effect = api_effect::none);
+// For a request that would wait, if the port cannot hold it.
+http::reply too_many_waiters();
 
 }  // namespace troupe

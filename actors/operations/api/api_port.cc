@@ -246,48 +246,55 @@ std::optional<http::reply> api_port::check_caller(const http::request& head) con
 }
 
 http::handler::pending api_port::handle(http::request whole, http::responder respond) {
-  route(whole, std::move(respond));
-  return {};
+  auto [send, waiting] = route(whole, std::move(respond));
+  if (send) unsent_.push_back(std::move(send));
+  return std::move(waiting);
 }
 
-void api_port::route(const http::request& r, http::responder respond) {
-  if (r.path == document_path) return respond({{200, document_, "application/json"}});
+api_call api_port::route(const http::request& r, http::responder respond) {
+  const auto answer = [&](http::reply made) {
+    respond(std::move(made));
+    return api_call();
+  };
+  if (r.path == document_path) return answer({{200, document_, "application/json"}});
   std::vector<std::string> parts = absl::StrSplit(r.path, '/');
   for (auto& part : parts) {
     auto decoded = http::percent_decoded(part);
-    if (!decoded) return respond(api_error(400, "a '%' in the path is written as %25"));
+    if (!decoded) return answer(api_error(400, "a '%' in the path is written as %25"));
     part = *std::move(decoded);
   }
   const auto unknown = [] {
     return api_error(404, "there is no such public message; /openapi.json lists them");
   };
-  if (parts.size() < 3 || !parts[0].empty()) return respond(unknown());
+  if (parts.size() < 3 || !parts[0].empty()) return answer(unknown());
   const auto found = positions_.find({parts[1], parts.back()});
-  if (found == positions_.end())
-    return refuse_({.type = parts[1], .message = parts.back()}, unknown(), std::move(respond));
+  if (found == positions_.end()) {
+    refuse_({.type = parts[1], .message = parts.back()}, unknown(), std::move(respond));
+    return {};
+  }
   const auto& o = operations_[found->second];
   const bool has_key = !o.key_name.empty();
   if (parts.size() != (has_key ? 4 : 3))
-    return respond(api_error(
+    return answer(api_error(
         404, absl::StrCat("the path is /", o.type, has_key ? "/{" + o.key_name + "}/" : "/",
                           o.message, has_key ? ", with %2F for a '/' in the " + o.key_name : "")));
   if (r.method != "POST" && !(o.is_read && is_get_or_head(r)))
-    return respond(o.is_read
-                       ? with_header(api_error(405, "use GET or POST"), "Allow: GET, HEAD, POST")
-                       : with_header(api_error(405, "send a write with POST"), "Allow: POST"));
+    return answer(o.is_read
+                      ? with_header(api_error(405, "use GET or POST"), "Allow: GET, HEAD, POST")
+                      : with_header(api_error(405, "send a write with POST"), "Allow: POST"));
   if (is_get_or_head(r) && !r.body.empty())
-    return respond(api_error(400, "the fields of a GET belong after a '?', not in a body"));
+    return answer(api_error(400, "the fields of a GET belong after a '?', not in a body"));
   auto query = fields_in_query(r.query);
-  if (!query) return respond(api_error(400, "a '%' in the query is written as %25"));
+  if (!query) return answer(api_error(400, "a '%' in the query is written as %25"));
   auto idempotency_key = idempotency_key_in(r);
   if (!idempotency_key)
-    return respond(
+    return answer(
         api_error(400, absl::StrCat("send one Idempotency-Key of 1 to ", max_idempotency_key_bytes,
                                     " bytes, without a comma")));
-  auto send = o.call({parts[1], parts.back(), has_key ? parts[2] : "", r.body,
-                      *std::move(idempotency_key), *std::move(query)},
-                     std::move(respond));
-  if (send) unsent_.push_back(std::move(send));
+  return o.call(
+      {parts[1], parts.back(), has_key ? parts[2] : "", r.body, *std::move(idempotency_key),
+       *std::move(query), o.can_wait ? wait_headers::in(r) : wait_headers(), listener_.get()},
+      std::move(respond));
 }
 
 // Requests that left one by one would make many small batches, each with its own syncs.

@@ -44,7 +44,7 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   std::optional<http::reply> check(const http::request& head) override;
   std::optional<http::reply> check_caller(const http::request& head) const;
   pending handle(http::request whole, http::responder respond) override;
-  void route(const http::request& r, http::responder respond);
+  api_call route(const http::request& r, http::responder respond);
   void before_sleep() override;
   bool is_stopping() const override;
   http::reply refusal(int status, const std::string& why) const override;

@@ -72,6 +72,26 @@ class operation_ids {
   std::set<std::string> unused_, taken_;  // each plain id is kept for the first that has it
 };
 
+json header_parameter(const char* name, const char* description) {
+  return {{"name", name},
+          {"in", "header"},
+          {"description", description},
+          {"schema", {{"type", "string"}}}};
+}
+
+void describe_waiting(const api_operation& o, json& operation) {
+  if (o.has_tags) {
+    operation["parameters"].push_back(
+        header_parameter("If-None-Match", "The ETag of the answer that the caller has"));
+    operation["responses"]["200"]["headers"]["ETag"]["schema"]["type"] = "string";
+    operation["responses"]["304"]["description"] = "The answer is still that of If-None-Match";
+  }
+  if (o.can_wait)
+    operation["parameters"].push_back(
+        header_parameter("Prefer", "`wait=20` waits up to 20 seconds for another answer"));
+  if (o.awaits_run) operation["responses"]["202"] = body_with("failure", "The run is still open");
+}
+
 json describe_operation(const api_operation& o, const std::string& id) {
   json made{{"operationId", id},
             {"tags", json::array({o.type})},
@@ -91,6 +111,7 @@ json describe_operation(const api_operation& o, const std::string& id) {
          {"description", "A write that is repeated with this key takes effect once"},
          {"schema",
           {{"type", "string"}, {"minLength", 1}, {"maxLength", max_idempotency_key_bytes}}}});
+  describe_waiting(o, made);
   return made;
 }
 

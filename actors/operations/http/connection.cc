@@ -15,6 +15,9 @@
 namespace troupe::http {
 namespace {
 
+// Streams leave the other half to requests.
+constexpr size_t max_stream_bytes = listener_options::max_buffered_bytes / 2;
+
 // Not by strftime, whose names follow the program's locale.
 const std::string& current_http_date() {
   static constexpr std::array days{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"};
@@ -31,6 +34,9 @@ const std::string& current_http_date() {
   return text;
 }
 
+// Some clients end a body with a line break that its length does not count.
+bool is_text(char c) { return c != '\r' && c != '\n'; }
+
 }  // namespace
 
 void reply_inbox::set_loop(asio::io_context* loop) {
@@ -38,10 +44,13 @@ void reply_inbox::set_loop(asio::io_context* loop) {
   loop_ = loop;
 }
 
-void reply_inbox::add(std::weak_ptr<connection> to, reply made) {
+void reply_inbox::add(addressed_reply r) {
   std::unique_lock lock(mutex_);
   if (loop_ == nullptr) return;
-  replies_.emplace_back(std::move(to), std::move(made));
+  // One change may bring a large event to many streams. Beyond their share, they end.
+  if (r.made.what == reply::part::event && event_bytes_ > max_stream_bytes) r.made = {{503}};
+  if (r.made.what == reply::part::event) event_bytes_ += r.made.content.body.size();
+  replies_.push_back(std::move(r));
   if (is_posted_) return;
   lock.unlock();
   request_wakeup();
@@ -56,10 +65,11 @@ void reply_inbox::wake() {
 void reply_inbox::deliver_all() {
   std::unique_lock lock(mutex_);
   is_posted_ = false;
-  const auto taken = std::exchange(replies_, {});
+  event_bytes_ = 0;
+  auto taken = std::exchange(replies_, {});
   lock.unlock();
-  for (const auto& [to, made] : taken)
-    if (const auto open = to.lock()) open->on_reply(made);
+  for (auto& [to, request, made] : taken)
+    if (const auto open = to.lock()) open->on_reply(request, std::move(made));
 }
 
 connection::connection(tcp_socket socket, connection_set& all)
@@ -92,24 +102,35 @@ void connection::enter(phase next, duration timeout, const void* wait_queue) {
   if (next == phase::responding) return;  // it keeps its place, if it has one
   if (queue_ != nullptr) queue_->erase(place_);
   const bool is_evictable = next == phase::handling ? wait_queue != nullptr : next != phase::closed;
-  queue_ = is_evictable ? &all_.evictable[wait_queue] : nullptr;
-  if (is_evictable) place_ = queue_->insert(queue_->end(), this);
+  if (next == phase::holding || next == phase::streaming)
+    queue_ = &all_.held;
+  else
+    queue_ = is_evictable ? &all_.evictable[wait_queue] : nullptr;
+  if (queue_ != nullptr) place_ = queue_->insert(queue_->end(), this);
 }
 
 // No new deadline is nearer than options.timeout, so a request need not set the timer again.
 void connection::watch_deadline() {
-  if (phase_ == phase::closed) return;
   const auto now = std::chrono::steady_clock::now();
-  if (now >= deadline_)
-    return phase_ == phase::receiving ? close_with(408, "the request did not arrive in time")
-                                      : close();
+  if (phase_ != phase::closed && now >= deadline_) on_deadline();
+  if (phase_ == phase::closed) return;
   timer_.expires_at(std::min(deadline_, now + all_.options.timeout));
   timer_.async_wait([self = shared_from_this()](const error_code&) { self->watch_deadline(); });
 }
 
+// A comment keeps proxies from closing a quiet stream.
+void connection::on_deadline() {
+  if (phase_ == phase::receiving) return close_with(408, "the request did not arrive in time");
+  if (phase_ == phase::holding) return release();
+  if (phase_ == phase::streaming && output_.empty()) return send_event({{200, ":\n\n"}});
+  close();
+}
+
 void connection::count_bytes() {
-  const size_t bytes =
-      phase_ == phase::closed ? 0 : output_.size() + (parser_ ? parser_->get().body().size() : 0);
+  const size_t bytes = phase_ == phase::closed
+                           ? 0
+                           : output_.size() + (parser_ ? parser_->get().body().size() : 0) +
+                                 (unsent_ ? unsent_->content.body.size() : 0);
   all_.buffered_bytes += bytes - std::exchange(counted_bytes_, bytes);
 }
 
@@ -162,8 +183,6 @@ void connection::on_read(std::string_view bytes) {
 
 void connection::parse() {
   if (!parser_) {
-    // Some clients end a body with a line break that its length does not count.
-    const auto is_text = [](char c) { return c != '\r' && c != '\n'; };
     input_.erase(input_.begin(), std::ranges::find_if(input_, is_text));
     if (input_.empty()) return flush();
     parser_.emplace().header_limit(listener_options::max_head_bytes);
@@ -228,18 +247,64 @@ void connection::dispatch() {
   stays_open_ = parser_->keep_alive() && all_.options.idle_timeout > duration();
   request_.body = std::move(parser_->get().body());
   parser_.reset();  // the body counts until the response
-  auto post_reply = [inbox = all_.inbox, self = weak_from_this()](reply made) {
-    inbox->add(self, std::move(made));
+  auto post_reply = [inbox = all_.inbox, self = weak_from_this(),
+                     number = ++request_number_](reply made) {
+    inbox->add({self, number, std::move(made)});
   };
   auto pending = all_.to.handle(std::exchange(request_, {}), std::move(post_reply));
   job_ = std::move(pending.job);
   enter(phase::handling, all_.options.handler_timeout, pending.wait_queue);
+  const bool has_next_request = std::ranges::any_of(input_, is_text);
+  if (pending.hold > duration() && !all_.is_draining && !has_next_request) hold(pending.hold);
+}
+
+// A socket becomes readable when its client closes it, or sends a request that would have to wait.
+void connection::hold(duration timeout) {
+  enter(phase::holding, timeout);
+  if (timeout < all_.options.timeout) timer_.cancel();  // watch_deadline() sets it again
+  socket_.async_wait(tcp_socket::wait_read,
+                     [self = shared_from_this(), number = request_number_](const error_code&) {
+                       if (self->request_number_ == number) self->release();
+                     });
+}
+
+void connection::release() {
+  if (phase_ == phase::holding) {
+    if (unsent_) return respond(std::exchange(unsent_, {}).value());
+    enter(phase::handling, all_.options.handler_timeout);
+  } else if (phase_ == phase::streaming) {
+    if (!output_.empty()) return close();
+    job_ = nullptr;
+    enter(phase::responding, all_.options.timeout);
+    if (tls_) tls_->close(output_);
+    flush();
+  }
 }
 
 // -- the response ---------------------------------------------------------------------------------
 
-void connection::on_reply(const reply& r) {
-  if (phase_ == phase::handling) respond(r);
+void connection::on_reply(uint64_t request, reply r) {
+  if (request != request_number_ || phase_ < phase::handling || phase_ > phase::streaming) return;
+  if (phase_ == phase::handling) return respond(r);
+  if (r.what == reply::part::whole) return phase_ == phase::holding ? respond(r) : release();
+  const bool is_event = r.what == reply::part::event;
+  if (is_event && r.content.body.size() > piece_.size() && all_.buffered_bytes > max_stream_bytes)
+    return close();
+  if (is_event && (phase_ == phase::holding || output_.empty())) return send_event(r);
+  unsent_ = std::move(r);
+  count_bytes();
+}
+
+void connection::send_event(const reply& r) {
+  constexpr std::chrono::seconds keepalive_interval(15);
+  const bool is_first = phase_ == phase::holding;
+  stays_open_ = false;
+  enter(phase::streaming, std::max<duration>(keepalive_interval, all_.options.timeout));
+  if (is_first)
+    add_response(r);
+  else
+    add_output(r.content.body);
+  flush();
 }
 
 // A session that has failed adds nothing, and ends the connection at the next read.
@@ -250,14 +315,16 @@ void connection::add_output(std::string_view plain) {
 
 void connection::add_response(const reply& r) {
   const auto& [status, body, type, policy] = r.content;
+  const bool has_length = status != 304 && phase_ != phase::streaming;
   add_output(absl::StrCat(
       "HTTP/1.1 ", status, " ", std::string(beast::obsolete_reason(beast::int_to_status(status))),
       "\r\nCache-Control: no-store\r\nConnection: ", stays_open_ ? "keep-alive" : "close",
-      "\r\nContent-Length: ", body.size(), "\r\nContent-Security-Policy: ", policy,
-      "\r\nContent-Type: ", type, "\r\nDate: ", current_http_date(),
+      has_length ? absl::StrCat("\r\nContent-Length: ", body.size()) : "",
+      "\r\nContent-Security-Policy: ", policy, "\r\nContent-Type: ", type,
+      "\r\nDate: ", current_http_date(),
       "\r\nCross-Origin-Resource-Policy: same-origin\r\nX-Content-Type-Options: nosniff\r\n",
       r.headers, "\r\n", std::exchange(wants_only_head_, false) ? absl::string_view() : body));
-  if (tls_ && !stays_open_) tls_->close(output_);
+  if (tls_ && !stays_open_ && phase_ != phase::streaming) tls_->close(output_);
 }
 
 // The request may have had its effect, so a response that has no room cannot become a refusal.
@@ -266,6 +333,7 @@ void connection::respond(const reply& r) {
   if (all_.is_draining || all_.to.is_stopping()) stays_open_ = false;
   parser_.reset();
   job_ = nullptr;
+  unsent_.reset();
   enter(phase::responding, all_.options.timeout);
   add_response(r);
   flush();
@@ -284,6 +352,10 @@ void connection::flush() {
 }
 
 void connection::on_flushed() {
+  if (phase_ == phase::streaming) {
+    if (unsent_) send_event(std::exchange(unsent_, {}).value());
+    return;
+  }
   if (phase_ != phase::responding) return read();
   if (std::exchange(stays_open_, false)) {
     enter(phase::idle, all_.options.idle_timeout);

@@ -1,5 +1,5 @@
 // One connection of a listener: it reads a request, waits for the handler, writes the response, and
-// only then reads the next request.
+// only then reads the next request. A stream of events ends with its connection.
 #pragma once
 
 #include <array>
@@ -21,9 +21,15 @@ class connection;
 // that are made together share one wake-up.
 class reply_inbox final : public runtime::sleeper {
  public:
+  struct addressed_reply {
+    std::weak_ptr<connection> to;
+    uint64_t request = 0;  // its number there
+    reply made;
+  };
+
   // Null: further replies are dropped.
   void set_loop(asio::io_context* loop);
-  void add(std::weak_ptr<connection> to, reply made);
+  void add(addressed_reply r);
   void wake() override;
 
  private:
@@ -31,7 +37,8 @@ class reply_inbox final : public runtime::sleeper {
 
   std::mutex mutex_;
   asio::io_context* loop_ = nullptr;
-  std::vector<std::pair<std::weak_ptr<connection>, reply>> replies_;  // one for each connection
+  std::vector<addressed_reply> replies_;
+  size_t event_bytes_ = 0;
   bool is_posted_ = false;
 };
 
@@ -45,6 +52,7 @@ struct connection_set {
   // Those that may be closed to make room, oldest first, by their wait queue. Those that wait for
   // their client are under null.
   std::map<const void*, std::list<connection*>> evictable = {};
+  std::list<connection*> held = {};
   size_t buffered_bytes = 0, open = 0;
   // Other threads read these two.
   std::atomic<size_t> in_use = 0;  // those that have a request, or may get one
@@ -60,16 +68,28 @@ class connection : public std::enable_shared_from_this<connection> {
   void evict();
   // It gets a moment, since its next request may be under way.
   void close_soon_if_idle();
-  // Does nothing if it no longer waits for its handler.
-  void on_reply(const reply& r);
+  // Does nothing if that request no longer waits for its handler.
+  void on_reply(uint64_t request, reply r);
+  // Ends the hold of its request, or its stream.
+  void release();
 
  private:
   // A socket that is closed with unread bytes is reset, and the client may lose the response. So a
   // `closing` connection reads until the client has closed its side.
-  enum class phase : uint8_t { idle, receiving, handling, responding, closing, closed };
+  enum class phase : uint8_t {
+    idle,
+    receiving,
+    handling,
+    holding,
+    streaming,
+    responding,
+    closing,
+    closed
+  };
 
   void enter(phase next, duration timeout, const void* wait_queue = nullptr);
   void watch_deadline();
+  void on_deadline();
   void count_bytes();
   void close();
   void close_with(int status, const std::string& why);
@@ -80,10 +100,12 @@ class connection : public std::enable_shared_from_this<connection> {
   std::optional<reply> on_head();
   reply refusal_for(const error_code& error) const;
   void dispatch();
+  void hold(duration timeout);
 
   void add_output(std::string_view plain);
   void add_response(const reply& r);
   void respond(const reply& r);
+  void send_event(const reply& r);
   void flush();
   void on_flushed();
 
@@ -106,7 +128,9 @@ class connection : public std::enable_shared_from_this<connection> {
   size_t head_bytes_ = 0;
   request request_;
   bool wants_only_head_ = false, stays_open_ = false;
+  uint64_t request_number_ = 0;
   std::shared_ptr<void> job_;
+  std::optional<reply> unsent_;  // a provisional reply, or the event after the one being written
 };
 
 }  // namespace troupe::http

@@ -36,11 +36,14 @@ class asio_listener final : public listener {
       }
       for (auto* waiting : all_.evictable[nullptr]) waiting->close_soon_if_idle();
       all_.is_draining = true;
+      for (auto* held : std::vector(all_.held.begin(), all_.held.end())) held->release();
     });
     const auto deadline = std::chrono::steady_clock::now() + timeout;
     while ((!all_.is_draining || all_.in_use > 0) && std::chrono::steady_clock::now() < deadline)
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
+
+  bool can_hold() const override { return all_.held.size() < max_connections() / 2; }
 
  private:
   using acceptor = asio::ip::tcp::acceptor;
@@ -103,7 +106,8 @@ class asio_listener final : public listener {
   size_t max_connections() const {
     rlimit files{RLIM_INFINITY, RLIM_INFINITY};
     ::getrlimit(RLIMIT_NOFILE, &files);
-    return std::min<size_t>(all_.options.max_connections, files.rlim_cur / 4);
+    const size_t all = files.rlim_cur;
+    return std::min(all_.options.max_connections, all > 8192 ? (all - 4096) / 2 : all / 4);
   }
 
   // The oldest of the longest queue. That is the new connection if no other may be closed.

@@ -16,11 +16,19 @@
 namespace troupe::http {
 
 struct reply {
+  // The last two are for a request that is held. To any other, each is the response.
+  enum class part : uint8_t {
+    whole,        // the response; or the end of a stream
+    provisional,  // the response if the request is released before a later reply
+    event,        // the first begins a stream. A slow client gets only the newest body
+  };
+
   http_response content;
   std::string headers = {};  // further ones; each line ends with CRLF
+  part what = part::whole;
 };
 
-// Call it once, from any thread. It may outlive its connection and the listener.
+// Call it from any thread. It may outlive its request and the listener, and then does nothing.
 using responder = std::function<void(reply)>;
 
 // Its functions run in the listener's thread, and must not block.
@@ -30,6 +38,9 @@ class handler {
     // Identifies what the request waits for, if it may be dropped to make room for a connection.
     const void* wait_queue = nullptr;
     std::shared_ptr<void> job = nullptr;  // kept while the client waits
+    // The request is held until this has passed, its client sends more or closes, or the port does.
+    // If it has no provisional reply by then, it gets the next one.
+    duration hold = {};
   };
 
   virtual ~handler() = default;
@@ -49,7 +60,8 @@ struct listener_options {
   static constexpr size_t max_buffered_bytes = 256 << 20;  // of all bodies and responses
 
   std::function<std::unique_ptr<tls_session>()> accept_tls = {};  // empty: connections are plain
-  // They also get at most a quarter of the file descriptors, since the log needs some.
+  // The log needs file descriptors too. So they get at most a quarter of the first 8,192, and half
+  // of the others.
   size_t max_connections = 64;
   size_t max_body_bytes = 0;
   duration timeout{};                  // for receiving a request, and for sending a response
@@ -67,6 +79,8 @@ class listener {
   // Closes the port, and each connection after its next response or a moment without a request.
   // Blocks until that is done.
   virtual void drain(duration timeout) = 0;
+  // Held requests get at most half of the connections. Only for the handler.
+  virtual bool can_hold() const = 0;
 };
 
 }  // namespace troupe::http

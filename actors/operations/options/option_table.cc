@@ -90,7 +90,7 @@ std::vector<option> of_api(api_port_options& a) {
       {"api_tls_key", path_variable{&a.tls_key}, "PEM file with the key of that certificate",
        programs},
       {"api_max_connections", &a.max_connections,
-       "limit of the API port's connections; they get at most a quarter of the file descriptors",
+       "limit of the API port's connections; they get a quarter to a half of the file descriptors",
        programs},
   };
 }

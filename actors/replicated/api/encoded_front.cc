@@ -8,19 +8,6 @@
 namespace troupe {
 namespace {
 
-request_kind encoded_kind(type_hash type, bool is_read) {
-  const auto encode = [](const compat::content& m, std::string& /*scratch*/, frames& out) {
-    out.add(m.get_as<std::string>(1));
-    return std::optional<uint64_t>(0);
-  };
-  const auto respond = [](const request_result& r) {
-    const bool is_untaken = r.code == raft_errc::outcome_unknown && r.has_no_effect;
-    return caf::make_message(static_cast<uint8_t>(is_untaken ? raft_errc::not_leader : r.code),
-                             std::string(r.results.empty() ? "" : *r.results.begin()));
-  };
-  return {.is_read = is_read, .encode = encode, .respond = respond, .type = type};
-}
-
 // The sender of one request. A front keeps each sender's order, so with one sender for all, reads
 // and writes would wait for each other.
 class result_receiver final : public compat::proxy {
@@ -50,20 +37,19 @@ class result_receiver final : public compat::proxy {
 encoded_front::encoded_front(const actor_description& program, front::options o) {
   auto& system = o.partner.home_system();
   o = with_program(program, std::move(o));
-  o.has_notices = false;  // no sender is left to get one
-  o.is_quick = true;
   o.takes_any_result = true;
   o.kinds.clear();
-  o.is_of_kind = [](const compat::content& m, const request_kind& kind) {
-    return m.match_elements<uint64_t, std::string>() &&
-           type_of_entry(m.get_as<std::string>(1)) == kind.type;
-  };
-  o.group_of = [](const compat::content& m, size_t /*groups*/) -> size_t {
-    return m.get_as<uint64_t>(0);
-  };
-  for (const auto& m : program.public_messages)
-    o.kinds.push_back(encoded_kind(m.id, program.types.is_read.at(m.id)));
-  front_ = caf::actor_cast<caf::strong_actor_ptr>(front::start(system, std::move(o)));
+  for (const auto& m : program.public_messages) {
+    o.kinds.push_back({.is_read = program.types.is_read.at(m.id), .type = m.id});
+    if (m.awaits != 0) o.kinds.push_back({.is_read = true, .type = m.awaits});
+  }
+  front_ = caf::actor_cast<caf::strong_actor_ptr>(
+      front::start(system, with_encoded_requests(std::move(o))));
+}
+
+std::shared_ptr<void> encoded_front::watch(size_t group, watched_read read,
+                                           watched_reads::callback then) const {
+  return add_waiter(caf::actor_cast<caf::actor>(front_), group, std::move(read), std::move(then));
 }
 
 void encoded_front::ask(size_t group, std::string entry, const std::string& key,

@@ -6,6 +6,7 @@
 
 #include "actors/replicated/sessions/front.h"
 #include "actors/replicated/types/actor_description.h"
+#include "actors/replicated/waiting/read_watcher.h"
 
 namespace troupe {
 
@@ -21,6 +22,8 @@ class encoded_front {
   // `then` is called once, in any thread. Requests have no order among each other.
   // `group` is a position in front_options::groups, or 0. `key` is an idempotency key, or empty.
   void ask(size_t group, std::string entry, const std::string& key, callback then) const;
+  // As add_waiter.
+  std::shared_ptr<void> watch(size_t group, watched_read read, watched_reads::callback then) const;
 
  private:
   caf::strong_actor_ptr front_;

@@ -4,16 +4,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/protocol/messages/http_error.h"
-#include "actors/replicated/json/json.h"
 #include "actors/replicated/typed_front.h"
 #include "actors/runtime/compat/errors.h"
 
 namespace troupe {
 namespace {
-
-codec::json_style style_of(const public_form& form) {
-  return {form.ignores_unknown_fields, form.has_times_as_text, /*writes_former_names=*/true};
-}
 
 std::vector<std::string> without_namespaces(std::vector<std::string> names) {
   std::ranges::transform(names, names.begin(), codec::without_namespace);
@@ -42,6 +37,10 @@ int http_status_of(raft_errc code, api_effect effect) {
 
 }  // namespace
 
+codec::json_style style_of(const public_form& form) {
+  return {form.ignores_unknown_fields, form.has_times_as_text, /*writes_former_names=*/true};
+}
+
 std::vector<std::string> type_names_in_paths(const program_types& program, const public_form& form,
                                              const std::string& kind) {
   return without_namespaces(kind.empty() || kind == program.state_name ? form.type_names
@@ -54,6 +53,22 @@ absl::StatusOr<std::string> read_request(const codec::schema& message, const pub
                               : codec::from_json(message, request.body, style_of(form));
 }
 
+api_operation describe_operation(const std::vector<std::string>& types,
+                                 const std::vector<std::string>& messages, const public_form& form,
+                                 const codec::schema& message, const codec::schema& result,
+                                 bool is_read) {
+  api_operation o{types.front(),
+                  "",
+                  messages.front(),
+                  is_read,
+                  {types.begin() + 1, types.end()},
+                  {messages.begin() + 1, messages.end()}};
+  const auto style = style_of(form);
+  o.schemas = codec::json_schemas(message, o.schema_name(), result, o.result_schema_name(), style);
+  if (is_read) o.query_parameters = codec::query_parameters(message, style);
+  return o;
+}
+
 json_message::json_message(const actor_description& program,
                            const actor_description::public_message& which)
     : program_(program),
@@ -64,18 +79,13 @@ json_message::json_message(const actor_description& program,
       result_(*which.result) {}
 
 api_operation json_message::describe(const std::string& kind, std::string key_name) const {
-  const auto types = type_names_in_paths(program_.types, form_, kind);
-  const auto messages = without_namespaces(form_.message_names);
-  api_operation o{types.front(),
-                  std::move(key_name),
-                  messages.front(),
-                  is_read_,
-                  {types.begin() + 1, types.end()},
-                  {messages.begin() + 1, messages.end()}};
-  const auto style = style_of(form_);
-  o.schemas =
-      codec::json_schemas(message_, o.schema_name(), result_, o.result_schema_name(), style);
-  if (is_read_) o.query_parameters = codec::query_parameters(message_, style);
+  auto o = describe_operation(type_names_in_paths(program_.types, form_, kind),
+                              without_namespaces(form_.message_names), form_, message_, result_,
+                              is_read_);
+  o.key_name = std::move(key_name);
+  o.has_tags = is_read_;
+  o.awaits_run = awaits_run();
+  o.can_wait = is_read_ || awaits_run();
   return o;
 }
 
@@ -103,9 +113,19 @@ http::reply json_message::reply_with(const codec::schema& type, std::string_view
                    is_read_ ? api_effect::none : api_effect::possible);
 }
 
-http::reply json_message::reply_for(raft_errc code, const std::string& result) const {
-  const auto if_handled = is_read_ ? api_effect::none : api_effect::possible;
-  if (code == raft_errc::not_leader || (is_read_ && code == raft_errc::outcome_unknown))
+std::string json_message::awaited_entry(std::string_view prefix) const {
+  std::string entry;
+  begin_entry(which_.awaits, {}, entry);
+  return entry.append(prefix);
+}
+
+http::reply json_message::open_run_reply() {
+  return api_error(202, compat::to_plain(open_run_error()).text, api_effect::possible);
+}
+
+http::reply json_message::reply_for(raft_errc code, const std::string& result, bool is_read) const {
+  const auto if_handled = is_read ? api_effect::none : api_effect::possible;
+  if (code == raft_errc::not_leader || (is_read && code == raft_errc::outcome_unknown))
     return api_error(503, "no leader answered in time");
   const bool has_result = code == raft_errc::none;
   if (has_result && result.starts_with(value_follows)) return reply_with(result_, result);
@@ -114,17 +134,21 @@ http::reply json_message::reply_for(raft_errc code, const std::string& result) c
     if (const auto schema = codec::schema::parse(foreign->schema))
       return reply_with(*schema, foreign->result);
   const auto error = has_result ? error_in(result) : make_error(code);
+  if (is_read && awaits_run() && result == error_result(open_run_error())) return open_run_reply();
   auto text = compat::to_plain(error).text;
   if (text.empty()) text = to_text(error);
   code = code_of(error, raft_errc::invalid);
   // Such a result is of another version of the program, or was too large to keep.
   if (has_result && code == raft_errc::outcome_unknown)
-    return api_error(is_read_ ? 503 : 500, text, if_handled);
+    return api_error(is_read ? 503 : 500, text, if_handled);
   // Unlike an entity, a replicated actor keeps what its handler has changed before an error.
   const bool keeps_changes = has_result && !program_.is_shard && !is_declined(result, which_.since);
   const auto effect =
       keeps_changes || code == raft_errc::outcome_unknown ? if_handled : api_effect::none;
   const auto chosen = http_status_in(error);
+  // A run that has failed has had its steps.
+  if (is_read && awaits_run() && chosen != 0 && chosen != 404)
+    return api_error(chosen, text, api_effect::possible);
   return api_error(chosen != 0 ? chosen : http_status_of(code, effect), text, effect);
 }
 

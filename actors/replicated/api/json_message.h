@@ -4,6 +4,7 @@
 #include <string>
 
 #include "actors/operations/api/api_operation.h"
+#include "actors/replicated/json/json.h"
 #include "actors/replicated/types/actor_description.h"
 #include "actors/replicated/types/schema.h"
 
@@ -13,9 +14,16 @@ namespace troupe {
 // has a name of its own replaces those of the struct.
 std::vector<std::string> type_names_in_paths(const program_types& program, const public_form& form,
                                              const std::string& kind);
+codec::json_style style_of(const public_form& form);
 // Returns the bytes of the message in a request.
 absl::StatusOr<std::string> read_request(const codec::schema& message, const public_form& form,
                                          const api_request& request);
+
+// Without a key and a `call`. The first of each list of names is the current one.
+api_operation describe_operation(const std::vector<std::string>& types,
+                                 const std::vector<std::string>& messages, const public_form& form,
+                                 const codec::schema& message, const codec::schema& result,
+                                 bool is_read);
 
 class json_message {
  public:
@@ -29,10 +37,23 @@ class json_message {
   }
   // `prefix` has the fields before the message in the wrapper of a shard.
   absl::StatusOr<std::string> entry_for(std::string_view prefix, std::string_view message) const;
-  http::reply reply_for(raft_errc code, const std::string& result) const;
+  http::reply reply_for(raft_errc code, const std::string& result) const {
+    return reply_for(code, result, is_read_);
+  }
+  // For the answer to this read, or to the awaited one.
+  http::reply reply_to_waiter(raft_errc code, const std::string& result) const {
+    return reply_for(code, result, /*is_read=*/true);
+  }
+
+  bool is_read() const { return is_read_; }
+  // As in actor_description::public_message.
+  bool awaits_run() const { return which_.awaits != 0; }
+  std::string awaited_entry(std::string_view prefix) const;
+  static http::reply open_run_reply();
 
  private:
   bool is_readable(std::string_view body) const;
+  http::reply reply_for(raft_errc code, const std::string& result, bool is_read) const;
   http::reply reply_with(const codec::schema& type, std::string_view result) const;
 
   const actor_description& program_;

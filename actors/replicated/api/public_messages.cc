@@ -18,27 +18,22 @@ http::reply refusal_of_request(const absl::Status& why) {
   return api_error(absl::IsResourceExhausted(why) ? 413 : 400, text);
 }
 
-std::function<void()> call_with_json(const std::shared_ptr<const json_message>& message,
-                                     const std::shared_ptr<const api_routing>& routing,
-                                     const api_request& request, http::responder respond) {
-  const auto target = routing->find(request.key);
+api_call call_with_json(const std::shared_ptr<const json_message>& message,
+                        const std::shared_ptr<const api_routing>& routing,
+                        const api_request& request, http::responder respond) {
+  auto target = routing->find(request.key);
   const auto value = target.ok() ? message->read(request) : target.status();
   if (target.ok() && absl::IsInvalidArgument(value.status())) {
     routing->refuse(request, refusal_of_request(value.status()), std::move(respond));
-    return nullptr;
+    return {};
   }
   auto entry = value.ok() ? message->entry_for(target->prefix, *value) : value.status();
   if (!entry.ok()) {
     respond(refusal_of_request(entry.status()));
-    return nullptr;
+    return {};
   }
-  auto reply = [message, to = std::move(respond)](raft_errc code, const std::string& result) {
-    to(message->reply_for(code, result));
-  };
-  return [front = target->front, group = target->group, bytes = *std::move(entry),
-          key = request.idempotency_key, then = std::move(reply)]() mutable {
-    front.ask(group, std::move(bytes), key, std::move(then));
-  };
+  return call_with_entry(message, *std::move(target), *std::move(entry), request,
+                         std::move(respond));
 }
 
 // Only a group in the host's catalog gets a front, so callers cannot make it start any number.

@@ -6,16 +6,10 @@
 
 #include "actors/group_host.h"
 #include "actors/operations/api/api_port.h"
-#include "actors/replicated/api/encoded_front.h"
+#include "actors/replicated/api/http_waiter.h"
 #include "actors/replicated/api/other_programs.h"
 
 namespace troupe {
-
-struct api_target {
-  encoded_front front;
-  size_t group = 0;         // among those of the front
-  std::string prefix = {};  // as in json_message::entry_for
-};
 
 struct api_routing {
   std::string kind = {};      // of the groups, for their paths; empty for entities and a plain node

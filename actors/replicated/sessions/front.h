@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <deque>
 #include <memory>
+#include <mutex>
 
 #include "actors/protocol/messages/alarm.h"
 #include "actors/protocol/messages/answering.h"
@@ -44,6 +45,11 @@ class front
 
   // Thread safe.
   const options& settings() const { return options_; }
+  // What `start` has made at the first call (waiting/read_watcher.h). Thread safe.
+  const std::shared_ptr<void>& watcher(std::shared_ptr<void> (*start)(front& of)) {
+    std::call_once(has_watcher_, [&] { watcher_ = start(*this); });
+    return watcher_;
+  }
 
   const char* name() const override { return "front"; }
   caf::behavior make_behavior() override;
@@ -70,6 +76,8 @@ class front
   alarm wave_end_;
   runtime::wakeups deferred_;
   std::deque<front_session> sessions_;
+  std::once_flag has_watcher_;
+  std::shared_ptr<void> watcher_;
 };
 
 }  // namespace troupe

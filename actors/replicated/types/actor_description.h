@@ -76,6 +76,8 @@ struct actor_description {
     type_hash id = 0;
     machine_version since;
     const codec::schema *message = nullptr, *result = nullptr;  // with their C++ names
+    // Of a workflow's start and of its result: the read, without fields, that gives this result.
+    type_hash awaits = 0;
   };
   std::vector<public_message> public_messages = {};
   std::chrono::milliseconds idempotency_window = {};

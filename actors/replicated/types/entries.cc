@@ -55,6 +55,8 @@ const std::string& postponed_result() {
   return *result;
 }
 
+caf::error open_run_error() { return make_error(raft_errc::not_ready, "the run is still open"); }
+
 std::string full_machine_result() {
   return error_result(make_error(
       raft_errc::busy, "busy: the actor has too many pending effects or idempotency keys"));

@@ -42,6 +42,7 @@ template <class M>
 // The names by which callers and operators know a message or entity, with the current one first.
 template <class T>
 [[gnu::cold, gnu::noinline]] std::vector<std::string> names_of() {
+  if constexpr (requires { T::make_names(); }) return T::make_names();
   auto names = codec::former_names_of<T>();
   if (!names.empty()) names.insert(names.begin(), name_of_type(typeid(T)));
   if (names.empty() || requires { T::log_name; }) names.push_back(log_name_of<T>());
@@ -115,6 +116,8 @@ caf::error rollout_error(std::string_view why);
 // turn. A front sends such a write again until its deadline. It is an error that equals
 // raft_errc::busy.
 const std::string& postponed_result();
+// Of a workflow that has no result yet. The error equals raft_errc::not_ready.
+caf::error open_run_error();
 // The result of a call for which the calling shard runs no handler now: the target has set the call
 // aside and responds later, or the call is itself such a response.
 inline constexpr std::string_view no_response_result = "\2";

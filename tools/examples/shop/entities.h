@@ -1,10 +1,11 @@
-// A shop: a cart becomes an order, which reserves its items and then charges a card. If either
-// fails, the order gives back what it has taken.
+// The entities of a shop. purchase.h makes an order of a cart, and first_release.h has the
+// handlers that only the data of an earlier release needs.
 #pragma once
 
 #include <map>
 #include <stdexcept>
 #include <string>
+#include <utility>
 
 #include <troupe/actors/entity.h>
 
@@ -49,11 +50,16 @@ struct charge {
 struct cancel_charge {
   std::string charge_id;
 };
+struct record {
+  std::string status;
+  int64_t cents = 0;
+};
 
 struct order {
-  using messages = troupe::types<place, view>;
-  using public_messages = troupe::types<view>;
+  using messages = troupe::types<place, view, record>;
+  using public_messages = troupe::types<view, troupe::list_entities, troupe::read_changes>;
   using tasks = troupe::types<charge, cancel_charge>;
+  using retired = troupe::types<place, charge, cancel_charge>;
   static constexpr std::chrono::hours feed_retention{24};
   using effects = troupe::entity_effects<order>;
   static constexpr int64_t cents_per_item = 250;
@@ -63,40 +69,15 @@ struct order {
   int64_t cents = 0;
 
   std::string on(const view& /*m*/) const { return status; }
-
-  void on(const place& m, effects& fx) {
-    *this = {"reserving", m.card, m.items};
-    for (const auto& [item, count] : m.items) fx.call<stock>(item, reserve{count});
+  void on(const record& m) {
+    if (status != "unknown") throw std::invalid_argument("an earlier order has this key");
+    *this = {.status = m.status, .cents = m.cents};
   }
 
-  void on(const troupe::response<reserve, bool>& r, effects& fx) {
-    awaited.erase(fx.sender());
-    if (r.result.value_or(false)) reserved[fx.sender()] = r.request.count;
-    if (!r.result.value_or(false) || status == "sold out") return give_back("sold out", fx);
-    cents += cents_per_item * r.request.count;
-    if (!awaited.empty()) return;
-    status = "paying";
-    fx.run(charge{fx.key(), card, cents});
-  }
-
-  void on(const troupe::response<charge, bool>& r, effects& fx) {
-    if (!r.result) {
-      // An attempt without an answer may have charged the card.
-      fx.run(cancel_charge{fx.sender()});
-      give_back("payment failed", fx);
-    } else if (*r.result) {
-      status = "paid";
-    } else {
-      give_back("declined", fx);
-    }
-  }
-
-  void give_back(const char* why, effects& fx) {
-    status = why;
-    cents = 0;
-    for (const auto& [item, count] : std::exchange(reserved, {}))
-      fx.call<stock>(item, restock{count});
-  }
+  void on(const place& m, effects& fx);
+  void on(const troupe::response<reserve, bool>& r, effects& fx);
+  void on(const troupe::response<charge, bool>& r, effects& fx);
+  void give_back(const char* why, effects& fx);
 };
 
 // -- the cart of one customer ---------------------------------------------------------------------
@@ -105,13 +86,15 @@ struct add {
   std::string item;
   uint16_t count = 1;
 };
+struct take {};
 struct checkout {
   std::string card;
 };
 
 struct cart {
-  using messages = troupe::types<add, checkout, view>;
-  using public_messages = messages;
+  using messages = troupe::types<add, checkout, view, take>;
+  using public_messages = troupe::types<add, view>;
+  using retired = troupe::types<checkout>;
   item_counts items;
   int64_t orders = 0;
 
@@ -126,15 +109,9 @@ struct cart {
     return items;
   }
 
-  // Returns the key of the order.
-  std::string on(const checkout& m, troupe::entity_effects<cart>& fx) {
-    if (items.empty()) throw std::invalid_argument("the cart is empty");
-    if (m.card.empty() || m.card.size() > 100)
-      throw std::invalid_argument("a card has 1 to 100 bytes");
-    auto key = fx.key() + "-" + std::to_string(++orders);
-    fx.call<order>(key, place{std::exchange(items, {}), m.card});
-    return key;
-  }
+  item_counts on(const take& /*m*/) { return std::exchange(items, {}); }
+
+  std::string on(const checkout& m, troupe::entity_effects<cart>& fx);
 };
 
 auto inspect(auto& f, restock& m) { return TROUPE_FIELDS(f, m.count); }
@@ -143,6 +120,7 @@ auto inspect(auto& f, stock& s) { return TROUPE_FIELDS(f, s.available); }
 auto inspect(auto& f, place& m) { return TROUPE_FIELDS(f, m.items, m.card); }
 auto inspect(auto& f, charge& t) { return TROUPE_FIELDS(f, t.order, t.card, t.cents); }
 auto inspect(auto& f, cancel_charge& t) { return TROUPE_FIELDS(f, t.charge_id); }
+auto inspect(auto& f, record& m) { return TROUPE_FIELDS(f, m.status, m.cents); }
 auto inspect(auto& f, order& o) {
   return TROUPE_FIELDS(f, o.status, o.card, o.awaited, o.reserved, o.cents);
 }
@@ -150,4 +128,4 @@ auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.item, m.count); }
 auto inspect(auto& f, checkout& m) { return TROUPE_FIELDS(f, m.card); }
 auto inspect(auto& f, cart& c) { return TROUPE_FIELDS(f, c.items, c.orders); }
 TROUPE_MESSAGE_TYPES(200, view, restock, reserve, place, charge, cancel_charge, add, checkout,
-                     item_counts, troupe::changes<order>);
+                     item_counts, troupe::changes<order>, record, take);

@@ -1,7 +1,9 @@
 // The shop as a service. tools/docs/shop.md shows how to use it.
 #include <string>
 
+#include "tools/examples/shop/first_release.h"
 #include "tools/examples/shop/payments.h"
+#include "tools/examples/shop/purchase.h"
 #include "tools/examples/shop/read_model.h"
 
 struct config : troupe::host_config {
@@ -32,8 +34,8 @@ void caf_main(caf::actor_system& system, const config& given) {
     start_read_model(orders, given.database);
     return run_until_stopped(orders);
   }
-  const auto [host, carts, stocks, orders] =
-      value_or_exit(spawn_entities<cart, stock, order>(system));
+  const auto [host, carts, stocks, orders, purchases] =
+      value_or_exit(spawn_entities<cart, stock, order, workflow<purchase>>(system));
   if (const auto served = serve_payments(host, given.payment_url); !served.ok())
     exit_with_error(served);
   if (!given.database.empty()) start_read_model(orders, given.database);

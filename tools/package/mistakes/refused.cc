@@ -2,6 +2,7 @@
 // the next struct with those words.
 #include "actors/entity.h"
 #include "actors/tasks.h"
+#include "actors/workflow.h"
 
 struct ping {
   int n = 0;
@@ -127,7 +128,44 @@ void use(caf::scoped_actor& self, troupe::replicated<shop> actor,
 // This is early enough.
 auto inspect(auto& f, parcel& m) { return TROUPE_FIELDS(f, m.all); }
 
+// -- workflows --
+
+// refused: needs a public
+struct run_is_not_const {
+  void run(troupe::flow<run_is_not_const>&) {}
+};
+// refused: noexcept
+struct run_is_noexcept {
+  void run(troupe::flow<run_is_noexcept>&) const noexcept {}
+};
+// refused: fails by throwing
+struct run_returns_expected {
+  caf::expected<int> run(troupe::flow<run_returns_expected>&) const { return 1; }
+};
+// refused: list this type in `tasks`
+struct task_of_no_list {};
+// refused: list this type in `messages`
+struct message_of_no_list {};
+// refused: list this type in the target's
+struct call_of_no_list {};
+struct with_unlisted_steps {
+  void run(troupe::flow<with_unlisted_steps>& w) const {
+    w.run("task", task_of_no_list{}).get();
+    w.receive<message_of_no_list>("message", std::chrono::hours(1)).get();
+    w.call<with_fields>("call", "key", call_of_no_list{}).get();
+  }
+};
+// refused: list it as `troupe::workflow
+struct bare_workflow {
+  void run(troupe::flow<bare_workflow>&) const {}
+};
+
 void start(caf::actor_system& system) {
+  using troupe::workflow;
+  troupe::spawn_entities<workflow<run_is_not_const>, workflow<run_is_noexcept>,
+                         workflow<run_returns_expected>>(system)
+      .IgnoreError();
+  troupe::spawn_entities<bare_workflow>(system).IgnoreError();
   troupe::machine_of<with_fields>();
   troupe::machine_of<two_handlers>();
   troupe::machine_of<two_by_value>();

@@ -1,0 +1,257 @@
+// What the function of a workflow may do. Each step has a name, and begins at once; `get` waits for
+// its answer. So steps run in parallel if several begin before the first `get`.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <optional>
+#include <random>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "../entity_effects.h"
+#include "replay.h"
+
+namespace troupe {
+
+template <class W>
+struct workflow;
+template <class W>
+class flow;
+
+namespace entity_detail {
+
+template <class W>
+constexpr auto messages_of_workflow() {
+  if constexpr (requires { requires is_type_list<typename W::messages>; })
+    return typename W::messages();
+  else
+    return types<>();
+}
+
+// What `get` returns for a `receive`.
+template <class M>
+struct message_or_timeout {};
+template <class T>
+struct answer_of : std::type_identity<T> {
+  using stored = T;
+};
+template <class M>
+struct answer_of<message_or_timeout<M>> : std::type_identity<std::optional<M>> {
+  using stored = M;
+};
+
+template <class M>
+step_request request_for(journal_step::kind what, std::string name, entity_id target,
+                         type_hash wrapper, const M& message) {
+  return {what,
+          std::move(name),
+          std::move(target),
+          wrapper,
+          what == journal_step::kind::task ? machine_version() : since_version<M>(),
+          &codec::description_of<M>().with_cpp_names,
+          codec::encode(message)};
+}
+
+template <class Target, class M>
+concept is_message_of = Target::messages::template has<M>;
+
+template <class Target, class M>
+step_request call_request(std::string name, std::string key, const M& message) {
+  static_assert(Target::messages::template has<M>, "list this type in the target's `messages`");
+  return request_for(journal_step::kind::call, std::move(name), {id_of<Target>(), std::move(key)},
+                     id_of<request_to<Target, M>>(), message);
+}
+
+template <class W, class T>
+step_request task_request(std::string name, const T& task) {
+  static_assert(decltype(tasks_of<W>())::template has<T>, "list this type in `tasks`");
+  return request_for(journal_step::kind::task, std::move(name), {}, id_of<task_of<W, T>>(), task);
+}
+
+}  // namespace entity_detail
+
+// A step that has begun. It is valid until the function returns or waits.
+template <class T>
+class step {
+ public:
+  // Waits for the answer. Throws step_failed or workflow_cancelled.
+  auto get() const {
+    using stored = typename entity_detail::answer_of<T>::stored;
+    const auto bytes = pass_->await(position_, codec::description_of<stored>());
+    if constexpr (!std::same_as<T, std::monostate>) {
+      auto value = bytes ? codec::decode_stored<stored>(*bytes) : std::nullopt;
+      if (bytes && !value) pass_->stop("it cannot load the answer of '" + name() + "'");
+      if constexpr (std::same_as<T, stored>)
+        return std::move(value).value();
+      else
+        return value;
+    }
+  }
+  // Waits too, and returns whether `get` throws step_failed.
+  bool fails() const { return pass_->await_failure(position_); }
+  std::string name() const { return pass_->at(position_).name; }
+  // Of a task: the id that its worker gets.
+  std::string task_id() const { return pass_->at(position_).target.key; }
+
+ private:
+  template <class W>
+  friend class flow;
+
+  step(entity_detail::replay& pass, size_t position) : pass_(&pass), position_(position) {}
+
+  entity_detail::replay* pass_;
+  size_t position_;
+};
+
+// `W` is the workflow's struct.
+template <class W>
+class flow {
+ public:
+  // Steps that undo others. They run only if the function ends with an exception, or calls undo().
+  class undo_steps {
+   public:
+    template <class Target, class M>
+    void call(std::string name, std::string key, const M& message) {
+      pass_.add_undo(entity_detail::call_request<Target>(std::move(name), std::move(key), message));
+    }
+    template <class T>
+    void run(std::string name, const T& task) {
+      pass_.add_undo(entity_detail::task_request<W>(std::move(name), task));
+    }
+
+   private:
+    friend flow;
+    explicit undo_steps(entity_detail::replay& pass) : pass_(pass) {}
+    entity_detail::replay& pass_;
+  };
+
+  flow(entity_detail::replay& pass, std::optional<W>& next_input)
+      : pass_(pass), next_input_(next_input) {}
+  flow(const flow&) = delete;
+  flow& operator=(const flow&) = delete;
+
+  const std::string& key() const { return pass_.write().self().key; }
+  // The version of `W` when this run began or last restarted.
+  uint64_t version() const { return pass_.version(); }
+
+  // Whether an earlier pass has begun this step here. A corrected function tells by it which of two
+  // releases has brought the run this far.
+  bool is_next(std::string_view name) const { return pass_.is_next(name); }
+
+  // The entity handles the message exactly once.
+  template <class Target, class M>
+  auto call(std::string name, std::string key, const M& message) {
+    auto request = entity_detail::call_request<Target>(std::move(name), std::move(key), message);
+    if constexpr (entity_detail::is_message_of<Target, M>)
+      return begin<typename entity_detail::handler_of<Target, M>::stored_value>(std::move(request));
+    else
+      return begin<bool>(std::move(request));
+  }
+  // The worker of this type (tasks.h) gets the task at least once.
+  template <class T>
+  step<typename entity_detail::task_result<T>::type> run(std::string name, const T& task) {
+    return begin<typename entity_detail::task_result<T>::type>(
+        entity_detail::task_request<W>(std::move(name), task));
+  }
+  // Starts the run of another workflow, or joins it. The step's answer is the result of that run.
+  template <class Child>
+  step<typename workflow<Child>::stored_result> start(std::string name, std::string key,
+                                                      const Child& input) {
+    auto request =
+        entity_detail::call_request<workflow<Child>>(std::move(name), std::move(key), input);
+    request.what = kind::child;
+    return begin<typename workflow<Child>::stored_result>(std::move(request));
+  }
+
+  // A step that ends after `delay`, for first_of.
+  template <class Rep, class Period>
+  [[nodiscard("this step only begins: use `sleep` to wait")]] step<std::monostate> timer(
+      std::string name, std::chrono::duration<Rep, Period> delay) {
+    return begin<std::monostate>(
+        {.what = kind::sleep, .name = std::move(name), .delay = timer_delay::of(delay)});
+  }
+  template <class Rep, class Period>
+  void sleep(std::string name, std::chrono::duration<Rep, Period> delay) {
+    timer(std::move(name), delay).get();
+  }
+  // Its answer is the oldest message of this type that no step has taken, or nothing after
+  // `timeout`.
+  template <class M, class Rep, class Period>
+  [[nodiscard(
+      "this step takes a message only in `get`")]] step<entity_detail::message_or_timeout<M>>
+  receive(std::string name, std::chrono::duration<Rep, Period> timeout) {
+    static_assert(decltype(entity_detail::messages_of_workflow<W>())::template has<M>,
+                  "list this type in `messages`");
+    return begin<entity_detail::message_or_timeout<M>>({.what = kind::receive,
+                                                        .name = std::move(name),
+                                                        .target = {id_of<M>(), ""},
+                                                        .delay = timer_delay::of(timeout)});
+  }
+
+  // Each replay gets the value of the first.
+  std::chrono::sys_time<std::chrono::milliseconds> now(std::string name) {
+    return record(std::move(name),
+                  std::chrono::sys_time<std::chrono::milliseconds>(pass_.write().calendar_time()));
+  }
+  uint64_t random(std::string name) {
+    thread_local std::random_device rng;
+    return record(std::move(name), uint64_t{rng()} << 32 | rng());
+  }
+
+  // Waits for the step that ends first, and returns its position. The others go on.
+  template <class... Ts>
+  size_t first_of(const step<Ts>&... steps) {
+    return pass_.await_first(std::array<size_t, sizeof...(Ts)>{steps.position_...});
+  }
+  template <class T>
+  size_t first_of(const std::vector<step<T>>& steps) {
+    std::vector<size_t> positions;
+    positions.reserve(steps.size());
+    for (const auto& s : steps) positions.push_back(s.position_);
+    return pass_.await_first(positions);
+  }
+  // Waits until all have ended. Then it returns their answers, or throws the first error.
+  template <class T>
+  auto all_of(const std::vector<step<T>>& steps) {
+    for (const auto& s : steps) first_of(s);
+    if constexpr (std::same_as<T, std::monostate>) {
+      for (const auto& s : steps) s.get();
+    } else {
+      std::vector<typename entity_detail::answer_of<T>::type> answers;
+      answers.reserve(steps.size());
+      for (const auto& s : steps) answers.push_back(s.get());
+      return answers;
+    }
+  }
+
+  undo_steps on_undo() { return undo_steps(pass_); }
+  // Runs those steps now, one at a time and the last one first. No cancellation interrupts that.
+  void undo() { pass_.undo(); }
+
+  // Runs the function again with this input and an empty journal. Messages that wait are kept.
+  [[noreturn]] void restart(W input) {
+    if (!pass_.is_suspended()) next_input_ = std::move(input);
+    pass_.restart();
+  }
+
+ private:
+  using kind = entity_detail::journal_step::kind;
+
+  template <class T>
+  step<T> begin(entity_detail::step_request request) {
+    return {pass_, pass_.begin(std::move(request))};
+  }
+  template <class T>
+  T record(std::string name, const T& value) {
+    return step<T>(pass_,
+                   pass_.record(std::move(name), codec::description_of<T>(), codec::encode(value)))
+        .get();
+  }
+
+  entity_detail::replay& pass_;
+  std::optional<W>& next_input_;
+};
+
+}  // namespace troupe

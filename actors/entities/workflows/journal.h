@@ -1,0 +1,85 @@
+// What one run of a workflow has stored. These fields are in logs, so they can only be appended to.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "../program/shard_program.h"
+
+namespace troupe::entity_detail {
+
+// The function names its types only while it runs, so each value says which it has.
+struct journal_value {
+  uint32_t schema = 0;  // a position in journal::schemas
+  std::string bytes = {};
+
+  friend auto inspect(auto& f, journal_value& v) { return TROUPE_FIELDS(f, v.schema, v.bytes); }
+};
+
+// A run numbers its events from 1: the start, responses, timers, messages and a cancellation. The
+// numbers let each replay see them in the same order.
+struct journal_step {
+  // The last two end at once, and have no effect.
+  enum class kind : uint8_t {
+    call = 0,
+    task = 1,
+    sleep = 2,
+    receive = 3,
+    child = 4,
+    value = 5,
+    named_undo = 6
+  };
+
+  std::string name;
+  kind what = kind::call;
+  uint64_t request_hash = 0;
+  // Of a call or a child. A task has its id as the key, and a `receive` its message as the type.
+  entity_id target = {};
+  uint64_t effect = 0;  // the id of its call, task or timer
+  bool is_undo = false;
+  uint64_t begun = 0, ended = 0;  // events; 0: it is open
+  uint64_t timed_out = 0;         // a `receive` ends only when the function waits for it
+  journal_value value = {};
+  std::string error = {};
+
+  bool has_timer() const { return what == kind::sleep || what == kind::receive; }
+  friend auto inspect(auto& f, journal_step& s) {
+    return TROUPE_FIELDS(f, s.name, s.what, s.request_hash, s.target, s.effect, s.is_undo, s.begun,
+                         s.ended, s.timed_out, s.value, s.error);
+  }
+};
+
+struct journal_message {
+  type_hash type = 0;
+  uint64_t arrived = 0;  // its event
+  journal_value value = {};
+
+  friend auto inspect(auto& f, journal_message& m) {
+    return TROUPE_FIELDS(f, m.type, m.arrived, m.value);
+  }
+};
+
+struct journal {
+  journal_value store(const std::string& schema, std::string bytes);
+  bool is_under_way() const { return phase == run_phase::open || phase == run_phase::stopped; }
+
+  run_phase phase = run_phase::none;
+  uint64_t last_event = 0;
+  std::vector<journal_step> steps;  // in the order in which the function has begun them
+  uint64_t version = 0;             // of its type when it began
+  uint64_t cancelled = 0;           // an event; 0: never
+  std::vector<std::string> schemas;
+  std::vector<journal_message> inbox;  // that no step has taken
+  std::set<entity_id> parents;         // the workflows that wait for its end
+  uint64_t resume_timer = 0;
+  std::string error;  // why it has failed or is stopped
+  uint16_t http_status = 0;
+
+  // Programs do not compile these again for each workflow.
+  friend caf::error inspect(codec::reader& f, journal& j);
+  friend caf::error inspect(codec::writer& f, journal& j);
+  friend caf::error inspect(codec::describer& f, journal& j);
+};
+
+}  // namespace troupe::entity_detail

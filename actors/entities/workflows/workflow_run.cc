@@ -1,0 +1,240 @@
+#include "actors/entities/workflows/workflow_run.h"
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/entities/replica/agenda_index.h"
+#include "actors/protocol/messages/http_error.h"
+#include "actors/runtime/compat/errors.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+constexpr char no_such_run[] = "there is no such run";
+
+}  // namespace
+
+caf::error error_of_run(const journal& j) {
+  if (j.phase == run_phase::none) return http_error(404, no_such_run);
+  if (j.is_under_way()) return open_run_error();
+  return j.phase == run_phase::finished ? caf::error() : http_error(j.http_status, j.error);
+}
+
+// -- events ---------------------------------------------------------------------------------------
+
+// Before a shard takes tasks, each of its replicas runs the handlers, and they would differ.
+caf::error workflow_run::on_start(bool has_same_input) {
+  if (auto why = write_.check_task()) return why;
+  if (!has_same_input) return http_error(409, "this key has a run with another input");
+  if (const auto* sender = write_.program().find(write_.sender_type());
+      sender != nullptr && sender->is_workflow)
+    journal_.parents.insert({write_.sender_type(), write_.sender()});
+  if (journal_.phase == run_phase::none) {
+    journal_.version = write_.type_version();
+    journal_.last_event = 1;
+    advance();
+  } else if (!journal_.is_under_way()) {
+    tell_parents();
+  }
+  return {};
+}
+
+caf::error workflow_run::check_is_under_way() const {
+  if (journal_.phase == run_phase::none) return http_error(404, no_such_run);
+  return journal_.is_under_way() ? caf::error() : http_error(409, "the run has ended");
+}
+
+// A task may be retried for ever, so it cannot be awaited as a call is.
+caf::error workflow_run::on_cancel(const cancel_workflow& m) {
+  if (journal_.phase == run_phase::cancelled) return {};
+  if (auto why = check_is_under_way()) return why;
+  if (m.abandon && journal_.phase != run_phase::stopped && has_room_for(0))
+    return http_error(409, "only a run that is stopped or full can be abandoned");
+  if (journal_.cancelled == 0) {
+    journal_.cancelled = ++journal_.last_event;
+    for (const auto& step : journal_.steps)
+      if (step.what == journal_step::kind::task && !step.is_undo) write_.cancel(step.effect);
+  }
+  if (m.abandon)
+    end(failure{run_phase::cancelled, "the run was abandoned", 410});
+  else
+    advance();
+  return {};
+}
+
+// The bound leaves the journal room to go on.
+caf::error workflow_run::on_message(type_hash type, const std::string& schema, std::string bytes) {
+  constexpr size_t overhead = 16;
+  if (auto why = check_is_under_way()) return why;
+  auto total = bytes.size() + overhead;
+  if (total > max_inbox_bytes)
+    return http_error(413,
+                      absl::StrCat("a message has at most ", max_inbox_bytes - overhead, " bytes"));
+  for (const auto& m : journal_.inbox) total += m.value.bytes.size() + overhead;
+  if (total > max_inbox_bytes) return http_error(429, "too many messages wait for this run");
+  journal_.inbox.push_back({type, ++journal_.last_event, journal_.store(schema, std::move(bytes))});
+  advance();
+  return {};
+}
+
+// Null for the effect of an earlier run of this key, or of one before a restart.
+journal_step* workflow_run::open_step(uint64_t effect) {
+  const auto step = std::ranges::find(journal_.steps, effect, &journal_step::effect);
+  return step != journal_.steps.end() && step->ended == 0 ? &*step : nullptr;
+}
+
+bool workflow_run::has_room_for(size_t bytes) const {
+  const auto& stored = write_.state();
+  return (stored ? stored->size() : 0) + bytes <= full_run_bytes;
+}
+
+void workflow_run::end_step(journal_step& step, const step_answer& answer) {
+  constexpr size_t always_kept = 16;
+  step.ended = ++journal_.last_event;
+  if (!answer.value)
+    step.error = answer.error.empty() ? "an error" : answer.error.substr(0, max_error_bytes);
+  else if (answer.value->size() > always_kept && !has_room_for(answer.value->size()))
+    step.error = "it was handled, but the run has no room for its answer";
+  else
+    step.value = journal_.store(*answer.schema, *answer.value);
+}
+
+// The response of a child only says that it has started.
+void workflow_run::on_answer(const step_answer& answer) {
+  auto* step = open_step(answer.effect);
+  if (step == nullptr || (step->what == journal_step::kind::child && answer.value)) return;
+  end_step(*step, answer);
+  if (journal_.is_under_way()) advance();
+}
+
+// A step that starts the same key with another input gets an error as its response instead.
+void workflow_run::on_child_ended(const run_ended& m) {
+  const entity_id child{write_.sender_type(), write_.sender()};
+  const step_answer answer{0, &m.schema, m.error.empty() ? std::optional(m.result) : std::nullopt,
+                           m.error};
+  std::optional<uint64_t> input;
+  for (auto& step : journal_.steps) {
+    if (step.what != journal_step::kind::child || step.target != child || step.ended != 0) continue;
+    input = input.value_or(step.request_hash);
+    if (step.request_hash == input) end_step(step, answer);
+  }
+  if (input && journal_.is_under_way()) advance();
+}
+
+caf::error workflow_run::on_timer(const workflow_timer& m) {
+  using purpose = workflow_timer::purpose;
+  if (m.what == purpose::erase) write_.erase();
+  if (m.what == purpose::erase || !journal_.is_under_way()) return {};
+  if (auto* step = m.what == purpose::step ? open_step(m.id) : nullptr) {
+    step->timed_out = ++journal_.last_event;
+    if (step->what == journal_step::kind::sleep) step->ended = step->timed_out;
+  }
+  advance();
+  if (m.what == purpose::step || journal_.phase != run_phase::stopped) return {};
+  return make_error(raft_errc::precondition_failed, journal_.error);
+}
+
+// -- the function ---------------------------------------------------------------------------------
+
+void workflow_run::advance() {
+  write_.cancel(std::exchange(journal_.resume_timer, 0));
+  journal_.phase = run_phase::open;
+  journal_.error.clear();
+  replay pass(journal_, write_);
+  auto failed = call_and_undo(pass);
+  if (const auto difference = pass.difference(); !difference.empty()) {
+    journal_.phase = run_phase::stopped;
+    journal_.error = "the run is stopped, since its function has changed: " + difference;
+    if (failed) journal_.error += ", after the error: " + failed->text.substr(0, max_error_bytes);
+    journal_.resume_timer = set_timer(write_, workflow_timer::purpose::resume, {});
+  } else if (pass.restarts()) {
+    restart(pass);
+  } else if (!pass.is_suspended()) {
+    end(std::move(failed));
+  }
+}
+
+std::optional<workflow_run::failure> workflow_run::call_and_undo(replay& pass) {
+  std::optional<failure> failed;
+  try {
+    typed_.call(pass);
+  } catch (const replay::suspension&) {
+    return std::nullopt;
+  } catch (...) {
+    failed = failure_of_exception();
+  }
+  try {
+    if (failed) pass.undo();
+  } catch (const replay::suspension&) {
+    return failed;
+  } catch (const step_failed& e) {
+    absl::StrAppend(&failed.value().text, "; and while undoing, ", e.what());
+    log_failure(write_.self().key, "could not undo a step of its run", e.what());
+  }
+  return failed;
+}
+
+// A lack of memory is no verdict of the function, so it fails the write, which is repeated.
+workflow_run::failure workflow_run::failure_of_exception() try {
+  throw;
+} catch (const std::bad_alloc&) {
+  throw;
+} catch (const workflow_cancelled& e) {
+  return {run_phase::cancelled, e.what(), 410};
+} catch (const std::exception& e) {
+  return {.text = e.what()};
+} catch (const caf::error& e) {
+  const auto status = http_status_in(e);
+  if (status == 0) return {.text = to_text(e)};
+  // 404 means that there is no such run.
+  return {.text = compat::to_plain(e).text, .http_status = status == 404 ? 422 : status};
+} catch (...) {
+  return {.text = "an exception that is no std::exception"};
+}
+
+void workflow_run::cancel_timers() {
+  write_.cancel(std::exchange(journal_.resume_timer, 0));
+  for (const auto& step : journal_.steps)
+    if (step.has_timer()) write_.cancel(step.effect);
+}
+
+// The next round begins by a timer, so that rounds without a step cannot hold the shard.
+void workflow_run::restart(const replay& pass) {
+  typed_.keep_ending();
+  cancel_timers();
+  journal_.steps.clear();
+  journal_.version = write_.type_version();
+  if (pass.has_thrown_cancellation()) journal_.cancelled = 0;
+  journal_.resume_timer = set_timer(write_, workflow_timer::purpose::resume, {});
+}
+
+void workflow_run::end(std::optional<failure> why) {
+  if (!why) typed_.keep_ending();
+  cancel_timers();
+  journal_.inbox.clear();
+  journal_.phase = why ? why->phase : run_phase::finished;
+  if (why) {
+    journal_.error = why->text.empty() ? "an error" : why->text.substr(0, max_error_bytes);
+    journal_.http_status = static_cast<uint16_t>(why->http_status);
+  }
+  set_timer(write_, workflow_timer::purpose::erase, typed_.retention());
+  tell_parents();
+}
+
+void workflow_run::tell_parents() {
+  for (const auto& parent : std::exchange(journal_.parents, {})) {
+    const auto& name = write_.program().at(parent.type).name;
+    const auto wrapper = id_of_name(absl::StrCat(name, "/", std::string(run_ended::log_name)));
+    if (!write_.program().messages().contains(wrapper)) continue;  // that type was dropped
+    std::string entry;
+    begin_entry(wrapper, {}, entry);
+    entry += prefix_of_request(parent.key, write_.self());
+    codec::append(entry,
+                  journal_.error.empty() ? typed_.result() : run_ended{.error = journal_.error});
+    write_.add_call(parent, std::move(entry), /*is_readable=*/true);
+  }
+}
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,92 @@
+#include "actors/operations/api/wait_headers.h"
+
+#include <algorithm>
+
+#include <xxhash.h>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+
+namespace troupe {
+namespace {
+
+// The elements of a header's list, without spaces, quotes and parameters.
+std::vector<std::string> elements_of(const http::request& r, const std::string& header) {
+  std::vector<std::string> found;
+  const auto value = r.headers.find(header);
+  if (value == r.headers.end()) return found;
+  for (const auto element : absl::StrSplit(value->second, ',', absl::SkipWhitespace()))
+    found.push_back(absl::StrReplaceAll(element.substr(0, element.find(';')),
+                                        {{" ", ""}, {"\t", ""}, {"\"", ""}}));
+  return found;
+}
+
+// RFC 7240 has a server ignore what it does not understand.
+std::optional<duration> wait_in(const http::request& r) {
+  std::optional<duration> wait;
+  for (auto& preference : elements_of(r, "prefer")) {
+    absl::AsciiStrToLower(&preference);
+    if (preference == "respond-async") wait.emplace();
+    absl::string_view number = preference;
+    double seconds = 0;
+    if (absl::ConsumePrefix(&number, "wait=") && absl::SimpleAtod(number, &seconds) && seconds >= 0)
+      return std::chrono::duration_cast<duration>(std::min<std::chrono::duration<double>>(
+          std::chrono::duration<double>(seconds), wait_headers::max_wait));
+  }
+  return wait;
+}
+
+}  // namespace
+
+// A proxy that compresses a response makes its tag weak.
+wait_headers wait_headers::in(const http::request& r) {
+  wait_headers found{.wait = wait_in(r)};
+  for (const auto* header : {"if-none-match", "last-event-id"})
+    for (const auto& tag : elements_of(r, header))
+      found.known_tags.emplace_back(absl::StripPrefix(tag, "W/"));
+  const auto accept = r.headers.find("accept");
+  found.wants_stream = r.method != "HEAD" && accept != r.headers.end() &&
+                       absl::StartsWithIgnoreCase(accept->second, "text/event-stream");
+  return found;
+}
+
+bool wait_headers::knows(const http::reply& answer, const std::string& tag) const {
+  return std::ranges::any_of(known_tags, [&](const std::string& known) {
+    return known == tag || (known == "*" && answer.content.status == 200);
+  });
+}
+
+std::string tag_of(const http::reply& answer) {
+  const auto& body = answer.content.body;
+  const auto hash = XXH3_64bits_withSeed(body.data(), body.size(), answer.content.status);
+  return absl::StrCat(absl::Hex(hash, absl::kZeroPad16));
+}
+
+http::reply unless_known(http::reply answer, const wait_headers& caller) {
+  if (answer.content.status >= 500) return answer;
+  const auto tag = tag_of(answer);
+  if (caller.knows(answer, tag)) answer = {{304, "", answer.content.type}};
+  absl::StrAppend(&answer.headers, "ETag: \"", tag, "\"\r\n");
+  return answer;
+}
+
+// The body is JSON without a line break. The header keeps nginx from gathering events.
+http::reply as_event(const http::reply& answer, const wait_headers& caller) {
+  const auto tag = tag_of(answer);
+  const auto status = answer.content.status;
+  const auto* name = status == 200 ? "" : status == 202 ? "event: running\n" : "event: failure\n";
+  return {{200,
+           caller.knows(answer, tag)
+               ? ":\n\n"
+               : absl::StrCat(name, "id: ", tag, "\ndata: ", answer.content.body, "\n\n"),
+           "text/event-stream"},
+          "X-Accel-Buffering: no\r\n",
+          http::reply::part::event};
+}
+
+}  // namespace troupe

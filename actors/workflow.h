@@ -1,0 +1,204 @@
+// Workflows: a plain function with named steps, which survives any crash. tools/docs/workflows.md
+// is the manual.
+//
+//   struct reminder {
+//     using tasks = troupe::types<mail>;
+//     std::string to;  // the fields are the input
+//
+//     bool run(troupe::flow<reminder>& w) const {
+//       w.sleep("a day", 24h);
+//       return w.run("remind", mail{to}).get();
+//     }
+//   };
+//   auto [host, reminders] = value_or_exit(spawn_entities<troupe::workflow<reminder>>(system));
+//   self->send(reminders, "ann-1", reminder{"ann@example.com"});
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "entities/workflows/flow.h"
+#include "entities/workflows/workflow_run.h"
+#include "tasks.h"
+#include "waiting.h"
+
+namespace troupe {
+namespace entity_detail {
+
+template <class W>
+concept has_function = requires(const W& input, flow<W>& w) {
+  input.run(w);
+};
+
+template <class T>
+concept is_error_result = codec::is_a<T, caf::expected> || std::same_as<T, caf::error>;
+
+// The conditions make the errors name the type.
+template <class W>
+void check_workflow([[maybe_unused]] const W& input, [[maybe_unused]] flow<W>& w) {
+  if constexpr (!has_function<W>)
+    static_assert(sizeof(W) == 0,
+                  "a workflow needs a public `Result run(troupe::flow<W>& w) const`");
+  else if constexpr (noexcept(input.run(w)))
+    static_assert(sizeof(W) == 0, "`run` waits by an exception, so it must not be `noexcept`");
+  else if constexpr (is_error_result<decltype(input.run(w))>)
+    static_assert(sizeof(W) == 0, "`run` fails by throwing: let it return a plain value");
+  else if constexpr (codec::is_a<decltype(input.run(w)), step>)
+    static_assert(sizeof(W) == 0, "`run` returns a step: call its `get()`");
+}
+
+// A function that is refused counts as one that returns nothing, so that no other errors follow.
+template <class W>
+struct result_of_workflow : std::type_identity<void> {};
+template <has_function W>
+struct result_of_workflow<W> {
+  using returned =
+      std::remove_cvref_t<decltype(std::declval<const W&>().run(std::declval<flow<W>&>()))>;
+  using type =
+      std::conditional_t<is_error_result<returned> || codec::is_a<returned, step>, void, returned>;
+};
+
+template <class W>
+constexpr version_range versions_of_workflow() {
+  if constexpr (requires { W::versions; }) return W::versions;
+  return {};
+}
+
+}  // namespace entity_detail
+
+// This overload only says in one error that the struct of a workflow is no entity.
+template <class... Es>
+requires(entity_detail::has_function<Es> ||
+         ...) auto spawn_entities(caf::actor_system& /*system*/) {
+  static_assert(!(entity_detail::has_function<Es> || ...),
+                "this struct is the input of a workflow: list it as `troupe::workflow<W>`");
+  return absl::StatusOr<std::tuple<group_host, std::conditional_t<true, caf::actor, Es>...>>();
+}
+
+// The entity that has the runs of `W`, one for each key. Its handle takes a `W`, which starts or
+// joins a run; workflow_result; cancel_workflow; and the `messages` of `W`.
+template <class W>
+struct workflow {
+  using workflow_input = W;
+  using result_type = typename entity_detail::result_of_workflow<W>::type;
+  using stored_result =
+      std::conditional_t<std::is_void_v<result_type>, std::monostate, result_type>;
+  using effects = entity_effects<workflow>;
+
+  using messages = decltype(types<W, workflow_result, cancel_workflow, entity_detail::run_ended>() +
+                            entity_detail::messages_of_workflow<W>());
+  using public_messages = decltype(public_messages_of<W>());
+  using timers = types<entity_detail::workflow_timer>;
+  using tasks = decltype(tasks_of<W>());
+  using retired = std::conditional_t<is_retired_type<W>, whole_type, decltype(retired_of<W>())>;
+  static constexpr size_t shard_count = entity_detail::shard_count<W>();
+  static constexpr version_range versions = entity_detail::versions_of_workflow<W>();
+  static constexpr bool times_as_text = has_times_as_text<W>;
+  static std::string make_log_name() { return log_name_of<W>(); }
+  static std::vector<std::string> make_names() { return names_of<W>(); }
+  static type_hash id_of_result_read() {
+    return id_of<entity_detail::request_to<workflow, workflow_result>>();
+  }
+
+  caf::expected<void> on(const W& m, effects& fx) {
+    using entity_detail::encode_state;
+    if (!input) input = m;
+    return done(typed(*this, fx)->on_start(encode_state(input.value()) == encode_state(m)));
+  }
+  caf::expected<result_type> on(const workflow_result& /*m*/) const {
+    if (auto why = error_of_run(journal)) return why;
+    if constexpr (std::is_void_v<result_type>)
+      return {};
+    else
+      return result.value();
+  }
+  caf::expected<void> on(const cancel_workflow& m, effects& fx) {
+    return done(typed(*this, fx)->on_cancel(m));
+  }
+  template <class M>
+  requires(decltype(entity_detail::messages_of_workflow<W>())::template has<M>)
+      caf::expected<void> on(const M& m, effects& fx) {
+    return done(typed(*this, fx)->on_message(id_of<M>(), codec::description_of<M>().schema,
+                                             codec::encode(m)));
+  }
+  void on(const entity_detail::run_ended& m, effects& fx) { typed(*this, fx)->on_child_ended(m); }
+  caf::expected<void> on(const entity_detail::workflow_timer& m, effects& fx) {
+    return done(typed(*this, fx)->on_timer(m));
+  }
+
+  // A call without a handler for its response is repeated if it meets a limit at its target.
+  template <class M>
+  static constexpr bool may_be_step = !std::same_as<M, entity_detail::run_ended>;
+  // The handler of all other responses.
+  template <class Request, class Result>
+  static void on_response(const response<Request, Result>& r, entity_detail::entity_write& write) {
+    on_answer({r.id, &codec::description_of<Result>().schema,
+               r.result ? std::optional(codec::encode(*r.result)) : std::nullopt,
+               r.is_result_lost ? "it was handled, but its result is lost" : r.error_text()},
+              write);
+  }
+
+  entity_detail::journal journal;
+  std::optional<W> input, restarted_with;
+  std::optional<stored_result> result;
+
+  friend auto inspect(auto& f, workflow& w) {
+    return TROUPE_FIELDS(f, w.journal, w.input, w.restarted_with, w.result);
+  }
+
+ private:
+  class typed final : public entity_detail::typed_run {
+   public:
+    typed(workflow& state, const effects& fx)
+        : state_(state), run_(state.journal, entity_detail::write_of(fx), *this) {}
+    entity_detail::workflow_run* operator->() { return &run_; }
+
+   private:
+    void call(entity_detail::replay& pass) override {
+      flow<W> w(pass, next_input_);
+      const W& current = state_.restarted_with ? *state_.restarted_with : state_.input.value();
+      entity_detail::check_workflow(current, w);
+      if constexpr (!std::is_void_v<result_type>) {
+        result_ = current.run(w);
+      } else if constexpr (entity_detail::has_function<W>) {
+        static_cast<void>(current.run(w));
+        result_.emplace();
+      }
+    }
+    void keep_ending() override {
+      if (next_input_)
+        state_.restarted_with = std::move(next_input_);
+      else
+        state_.result = std::move(result_);
+    }
+    entity_detail::run_ended result() const override {
+      return {codec::description_of<stored_result>().schema, codec::encode(state_.result.value()),
+              ""};
+    }
+    timer_delay retention() const override {
+      if constexpr (requires { W::result_retention; }) return timer_delay::of(W::result_retention);
+      return timer_delay::of(std::chrono::hours(24));
+    }
+
+    workflow& state_;
+    entity_detail::workflow_run run_;
+    std::optional<W> next_input_;
+    std::optional<stored_result> result_;
+  };
+
+  static caf::expected<void> done(caf::error why) {
+    return why ? caf::expected<void>(std::move(why)) : caf::expected<void>();
+  }
+  static void on_answer(const entity_detail::step_answer& answer,
+                        entity_detail::entity_write& write) {
+    const auto& stored = write.state();
+    if (!stored) return;
+    auto state = entity_detail::decode_state<workflow>(*stored);
+    typed(state, effects(write))->on_answer(answer);
+    write.finish(entity_detail::encode_state(state));
+  }
+};
+
+}  // namespace troupe

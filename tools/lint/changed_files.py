@@ -14,7 +14,8 @@ from tools.lint.source_tree import listed_in, listed_paths, read, source_files
 
 _RULES = {'tools/lint/clang_tidy.yaml', 'tools/lint/new_file.py', 'tools/lint/own_code_only.cc'}
 # Sources in no target that new_files.bzl visits.
-_UNREAD = ('testing/fuzz/', 'tools/package/', 'tools/bench/entity_service.cc')
+_UNREAD = ('testing/fuzz/', 'tools/package/', 'tools/bench/entity_service.cc',
+           'tools/bench/step_service.cc')
 _OLDER = 'tools/lint/older_files.bzl'
 
 

@@ -23,6 +23,16 @@ class RolesTest(unittest.TestCase):
                                   *certificates.flags(self.files, name), *words, timeout=20)
         return code, out + said
 
+    def await_refusal(self, host, *words):
+        """ctl exits with the same code if it does not reach the host in time."""
+        before = self.log(host).count('may not ask for')
+
+        def is_refused():
+            code, said = self.ctl('web', *words)
+            self.assertEqual(code, ctl.REFUSED, (words, said))
+            return self.log(host).count('may not ask for') > before
+        nodes.await_until(f'the refusal of {words}', is_refused, 100)
+
     @staticmethod
     def log(host):
         return pathlib.Path(host.directory, 'log').read_text(encoding='utf-8')
@@ -44,7 +54,7 @@ class RolesTest(unittest.TestCase):
         for words in (['pause-moves'], ['remove-group', 'entities-3', '--yes'],
                       ['--group=entities-3', 'backup', backup],
                       ['--group=entities-3', 'retry-failures']):
-            self.assertEqual(self.ctl('web', *words)[0], ctl.REFUSED, words)
+            self.await_refusal(first, *words)
         self.assertIn("only an operator's", self.ctl('web', 'entity', 'account', 'ann')[1])
         code, said = self.ctl('web', 'backup', backup + '-all')
         self.assertNotEqual(code, ctl.DONE, said)

@@ -5,7 +5,6 @@
 
 #include "actors/protocol/state/machine_steps.h"
 #include "actors/replicated/cluster_fixture.h"
-#include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/sessions/reply_queue.h"
 #include "actors/replicated/types/own_request.h"
 
@@ -130,16 +129,6 @@ struct complainer {
   friend auto inspect(auto& f, complainer& c) { return TROUPE_FIELDS(f, c.settled); }
 };
 
-// It handles `M`, and calls others with `count`.
-template <class M>
-struct asker {
-  using messages = troupe::types<M>;
-  using responses = troupe::types<troupe::response<count, int32_t>>;
-
-  static int32_t on(const M& /*m*/) { return 0; }
-  void on(const troupe::response<count, int32_t>& /*r*/) {}
-};
-
 }  // namespace office
 
 TROUPE_MESSAGE_TYPES(270, office::print, office::printed, office::order, office::ship,
@@ -149,19 +138,6 @@ namespace troupe {
 namespace {
 
 using namespace std::chrono_literals;
-
-TEST(responses_test, a_result_that_is_too_wide_waits_only_if_the_target_has_the_same_struct) {
-  compat::register_types();
-  const auto count_responses = [](const actor_description& caller) {
-    const used_types wide{{id_of<office::count>(), {codec::description_of<int64_t>().schema}}};
-    return responses_to(
-               caller, {{1, entry_of(office::count{})}},
-               {.types = codec::encode(wide), .messages = {{1, result_with(int64_t{1} << 40)}}})
-        .size();
-  };
-  EXPECT_EQ(count_responses(typed_state<office::asker<office::count>>().description()), 0U);
-  EXPECT_EQ(count_responses(typed_state<office::asker<office::order>>().description()), 1U);
-}
 
 class effects_test : public actor_cluster_test {
  protected:

@@ -11,8 +11,8 @@
 namespace troupe {
 namespace {
 
-// The target has handled the call, so a result that this program cannot read counts as lost. But if
-// this program handles such calls too, the target runs its next release, and the response waits.
+// The target has handled the call, so a result that this program cannot read counts as lost. But
+// shards have one program, so an entity's handler waits for the end of the rollout instead.
 std::optional<std::string> response_to(const actor_description& program, uint64_t id,
                                        std::string_view call, std::string_view result,
                                        const translator& to_own) {
@@ -23,8 +23,7 @@ std::optional<std::string> response_to(const actor_description& program, uint64_
   if (known == program.calls.end()) return std::nullopt;
   const auto make = known->second.make_response;
   const auto own = to_own.convert_result(request.id, result);
-  if (!own.ok() && program.types.find_handled(request.id) != nullptr &&
-      to_own.are_related(request.id) &&
+  if (!own.ok() && program.is_shard &&
       !program.unhandled_responses.contains(known->second.response))
     return std::nullopt;
   if (!own.ok()) return make(id, request.body, caller_table::lost_result());

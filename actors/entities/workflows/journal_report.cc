@@ -40,10 +40,7 @@ std::string json_of_step(const journal& j, const journal_step& s) {
 
 // Empty if the run goes on.
 std::string why_stopped(const shard_draft& draft, const entity_id& run) {
-  std::string entry;
-  begin_entry(timer_of_workflow(draft.program().at(run.type).name), {}, entry);
-  entry += prefix_of_timer(run.key, 0);
-  codec::append(entry, workflow_timer{workflow_timer::purpose::resume});
+  const auto entry = entry_of_timer(draft.program(), run, {workflow_timer::purpose::resume});
   const auto timer = draft.program().address(entry);
   const auto handled = timer ? run_handler(draft, draft, *timer) : std::nullopt;
   return handled && handled->error == raft_errc::precondition_failed

@@ -42,16 +42,20 @@ std::string obstacle_of(const step_request& r) {
 
 }  // namespace
 
-type_hash timer_of_workflow(const std::string& name) {
-  return id_of_name(absl::StrCat(name, "/timer/", std::string(workflow_timer::log_name)));
+std::string entry_of_timer(const shard_program& program, const entity_id& run,
+                           const workflow_timer& timer) {
+  const auto& name = program.at(run.type).name;
+  const auto wrapper =
+      id_of_name(absl::StrCat(name, "/timer/", std::string(workflow_timer::log_name)));
+  std::string entry;
+  begin_entry(wrapper, {}, entry);
+  entry += prefix_of_timer(run.key, timer.id);
+  codec::append(entry, timer);
+  return entry;
 }
 
 uint64_t set_timer(entity_write& write, workflow_timer::purpose what, timer_delay delay) {
-  const auto id = write.next_id();
-  std::string entry;
-  begin_entry(timer_of_workflow(write.program().at(write.self().type).name), {}, entry);
-  entry += prefix_of_timer(write.self().key, id);
-  codec::append(entry, workflow_timer{what, id});
+  auto entry = entry_of_timer(write.program(), write.self(), {what, write.next_id()});
   return write.add_timer(delay, std::move(entry), /*is_readable=*/true);
 }
 

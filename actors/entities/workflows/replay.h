@@ -30,8 +30,9 @@ struct step_request {
 
 // Sets the timer of the workflow that is being handled, and returns its id.
 uint64_t set_timer(entity_write& write, workflow_timer::purpose what, timer_delay delay);
-// The log name of that timer, for a type of workflow.
-type_hash timer_of_workflow(const std::string& name);
+// The entry that such a timer gives to its run.
+std::string entry_of_timer(const shard_program& program, const entity_id& run,
+                           const workflow_timer& timer);
 
 class replay {
  public:

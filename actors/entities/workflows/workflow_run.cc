@@ -12,12 +12,14 @@
 namespace troupe::entity_detail {
 namespace {
 
-constexpr char no_such_run[] = "there is no such run";
+caf::error check_exists(const journal& j) {
+  return j.phase == run_phase::none ? http_error(404, "there is no such run") : caf::error();
+}
 
 }  // namespace
 
 caf::error error_of_run(const journal& j) {
-  if (j.phase == run_phase::none) return http_error(404, no_such_run);
+  if (auto why = check_exists(j)) return why;
   if (j.is_under_way()) return open_run_error();
   return j.phase == run_phase::finished ? caf::error() : http_error(j.http_status, j.error);
 }
@@ -42,7 +44,7 @@ caf::error workflow_run::on_start(bool has_same_input) {
 }
 
 caf::error workflow_run::check_is_under_way() const {
-  if (journal_.phase == run_phase::none) return http_error(404, no_such_run);
+  if (auto why = check_exists(journal_)) return why;
   return journal_.is_under_way() ? caf::error() : http_error(409, "the run has ended");
 }
 
@@ -139,7 +141,7 @@ caf::error workflow_run::on_timer(const workflow_timer& m) {
 // -- the function ---------------------------------------------------------------------------------
 
 void workflow_run::advance() {
-  write_.cancel(std::exchange(journal_.resume_timer, 0));
+  cancel_resume_timer();
   journal_.phase = run_phase::open;
   journal_.error.clear();
   replay pass(journal_, write_);
@@ -194,8 +196,12 @@ workflow_run::failure workflow_run::failure_of_exception() try {
   return {.text = "an exception that is no std::exception"};
 }
 
+void workflow_run::cancel_resume_timer() {
+  if (journal_.resume_timer != 0) write_.cancel(std::exchange(journal_.resume_timer, 0));
+}
+
 void workflow_run::cancel_timers() {
-  write_.cancel(std::exchange(journal_.resume_timer, 0));
+  cancel_resume_timer();
   for (const auto& step : journal_.steps)
     if (step.has_timer()) write_.cancel(step.effect);
 }

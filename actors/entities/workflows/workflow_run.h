@@ -65,6 +65,7 @@ class workflow_run {
   void end_step(journal_step& step, const step_answer& answer);
   void advance();
   std::optional<failure> call_and_undo(replay& pass);
+  void cancel_resume_timer();
   void cancel_timers();
   void restart(const replay& pass);
   void end(std::optional<failure> why);

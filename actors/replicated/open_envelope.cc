@@ -32,7 +32,11 @@ bool open_envelope::open(const own_entry& entry, const program_types& own, uint6
         results[id] = {type->result};
     const auto differing = results.empty() ? "" : codec::encode(results);
     answer_ = result_with(types_envelope{.source = founding, .types = differing});
-    to_sender_ = translator(differing, results_in(next->target), translator::part::client_result);
+    // In an envelope of calls or responses, `target` has no types.
+    const bool converts = !results.empty() && next->messages.empty();
+    to_sender_ =
+        converts ? translator(differing, results_in(next->target), translator::part::client_result)
+                 : translator();
   }
   content_ = *std::move(next);
   return true;

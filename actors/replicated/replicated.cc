@@ -69,8 +69,7 @@ std::string hint_for(const std::string& group) {
 
 // Returns the options of the handle's front, or null if the handle is no front in this process.
 const front::options* settings_of(const caf::actor& handle) {
-  const auto* actor =
-      handle ? dynamic_cast<front*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
+  const auto* actor = local_actor<front>(handle);
   return actor != nullptr ? &actor->settings() : nullptr;
 }
 
@@ -87,10 +86,11 @@ front::options front_options_at(const raft& node, duration timeout) {
 
 absl::Status serve_api(raft node, const actor_description& what, duration timeout, api_port& port) {
   api_target only{{what, front_options_at(node, timeout)}};
-  TROUPE_TRY(add_public_messages(what,
-                                 {.find = [only](const auto& /*key*/) { return only; },
-                                  .refuse = other_programs::refuser_of(node, what.types.bytes())},
-                                 port));
+  TROUPE_TRY(
+      add_public_messages(what,
+                          {.find = [only](const auto& /*key*/) { return only; },
+                           .refuse = other_programs::refuser_of(node, what.types.bytes(), port)},
+                          port));
   return port.serve(caf::actor_cast<caf::actor>(node.server()), node.extension<shutdown_hook>());
 }
 
@@ -237,9 +237,7 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
 }
 
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode) {
-  if (const auto* proxy =
-          handle ? dynamic_cast<front_proxy*>(caf::actor_cast<caf::abstract_actor*>(handle))
-                 : nullptr) {
+  if (const auto* proxy = local_actor<front_proxy>(handle)) {
     TROUPE_TRY_LET(auto other, with_read_mode(proxy->own_front(), mode));
     return proxy->with_front(std::move(other));
   }

@@ -16,9 +16,7 @@ namespace {
 // A message for all entities of one type: list_entities or read_changes.
 struct collection_message {
   http::reply reply_with(const std::string& bytes) const {
-    auto text = codec::to_json(result, bytes, style_of(form));
-    return text.ok() ? http::reply{{200, *std::move(text), "application/json"}}
-                     : api_error(500, std::string(text.status().message()));
+    return json_reply(result, form, bytes, api_effect::none);
   }
   static http::reply reply_for(const caf::error& why) {
     const auto text = compat::to_plain(why).text;
@@ -92,7 +90,7 @@ absl::Status add_if_public(const std::string& name, const collection_message& of
   const auto& message = codec::description_of<M>().with_cpp_names;
   auto operation = describe_operation(type_names_in_paths({}, of.form, ""), {name}, of.form,
                                       message, of.result, /*is_read=*/true);
-  operation.can_wait = std::same_as<M, read_changes>;
+  operation.is_feed = std::same_as<M, read_changes>;
   operation.call = [of, &message](const api_request& request, const http::responder& respond) {
     const auto bytes = read_request(message, of.form, request);
     if (bytes.ok()) return call_router(of, codec::decode<M>(*bytes).value(), request, respond);
@@ -127,7 +125,7 @@ absl::Status add_entities_to_api(const shard_program& program, const group_host&
   };
   TROUPE_TRY(add_public_messages(
       program.description(),
-      {.key_name = "key", .find = find, .refuse = other_programs::refuser_of(host)}, to));
+      {.key_name = "key", .find = find, .refuse = other_programs::refuser_of(host, to)}, to));
   for (const auto id : program.type_ids())
     if (const auto& collection = program.at(id).collection)
       TROUPE_TRY(add_collection(program, *collection, shards, to));

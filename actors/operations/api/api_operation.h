@@ -34,6 +34,8 @@ struct api_operation {
   // What its request and result are called among the `schemas`.
   std::string schema_name() const;
   std::string result_schema_name() const { return schema_name() + ".result"; }
+  // Whether it takes the header `Prefer`.
+  bool can_wait() const { return has_tags || awaits_run || is_feed; }
 
   // Its path is /TYPE/KEY/MESSAGE, or /TYPE/MESSAGE if `key_name` is empty.
   std::string type, key_name, message;
@@ -44,7 +46,7 @@ struct api_operation {
   std::string query_parameters = {};  // JSON, for a GET in OpenAPI; empty: it describes none
   bool has_tags = false;    // its answers have an ETag, and a caller can wait for the next one
   bool awaits_run = false;  // it answers 202 while a workflow is open
-  bool can_wait = false;    // for `Prefer`
+  bool is_feed = false;     // a caller can wait for its next page
   // It runs in the port's thread, as does what it returns, and must not block.
   std::function<api_call(const api_request& request, http::responder respond)> call;
 };

@@ -293,7 +293,7 @@ api_call api_port::route(const http::request& r, http::responder respond) {
                                     " bytes, without a comma")));
   return o.call(
       {parts[1], parts.back(), has_key ? parts[2] : "", r.body, *std::move(idempotency_key),
-       *std::move(query), o.can_wait ? wait_headers::in(r) : wait_headers(), listener_.get()},
+       *std::move(query), o.can_wait() ? wait_headers::in(r) : wait_headers(), listener_.get()},
       std::move(respond));
 }
 

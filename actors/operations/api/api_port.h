@@ -28,9 +28,10 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
                                             status_page_options pages);
 
   absl::Status add(api_operation operation);
-  // All operations share the first refuser, which also gets the paths that none of them has.
-  const api_refuser& share_refuser(api_refuser offered) {
-    if (operations_.empty()) refuse_ = std::move(offered);
+  // All operations share the refuser that is made for the first, which also gets the paths that
+  // none of them has.
+  const api_refuser& share_refuser(const std::function<api_refuser()>& make) {
+    if (operations_.empty()) refuse_ = make();
     return refuse_;
   }
   // The port closes when `root` exits. `hook` is that of its node or host.

@@ -86,7 +86,7 @@ void describe_waiting(const api_operation& o, json& operation) {
     operation["responses"]["200"]["headers"]["ETag"]["schema"]["type"] = "string";
     operation["responses"]["304"]["description"] = "The answer is still that of If-None-Match";
   }
-  if (o.can_wait)
+  if (o.can_wait())
     operation["parameters"].push_back(
         header_parameter("Prefer", "`wait=20` waits up to 20 seconds for another answer"));
   if (o.awaits_run) operation["responses"]["202"] = body_with("failure", "The run is still open");

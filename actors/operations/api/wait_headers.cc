@@ -1,6 +1,7 @@
 #include "actors/operations/api/wait_headers.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <xxhash.h>
 
@@ -61,29 +62,29 @@ bool wait_headers::knows(const http::reply& answer, const std::string& tag) cons
   });
 }
 
-std::string tag_of(const http::reply& answer) {
-  const auto& body = answer.content.body;
-  const auto hash = XXH3_64bits_withSeed(body.data(), body.size(), answer.content.status);
-  return absl::StrCat(absl::Hex(hash, absl::kZeroPad16));
+tagged_reply::tagged_reply(http::reply answer) : reply(std::move(answer)) {
+  const auto& body = reply.content.body;
+  const auto hash = XXH3_64bits_withSeed(body.data(), body.size(), reply.content.status);
+  tag = absl::StrCat(absl::Hex(hash, absl::kZeroPad16));
 }
 
-http::reply unless_known(http::reply answer, const wait_headers& caller) {
-  if (answer.content.status >= 500) return answer;
-  const auto tag = tag_of(answer);
-  if (caller.knows(answer, tag)) answer = {{304, "", answer.content.type}};
-  absl::StrAppend(&answer.headers, "ETag: \"", tag, "\"\r\n");
-  return answer;
+http::reply unless_known(tagged_reply answer, const wait_headers& caller) {
+  auto reply = std::move(answer.reply);
+  if (reply.content.status >= 500) return reply;
+  if (caller.knows(reply, answer.tag)) reply = {{304, "", reply.content.type}};
+  absl::StrAppend(&reply.headers, "ETag: \"", answer.tag, "\"\r\n");
+  return reply;
 }
 
 // The body is JSON without a line break. The header keeps nginx from gathering events.
-http::reply as_event(const http::reply& answer, const wait_headers& caller) {
-  const auto tag = tag_of(answer);
-  const auto status = answer.content.status;
+http::reply as_event(const tagged_reply& answer, const wait_headers& caller) {
+  const auto& [reply, tag] = answer;
+  const auto status = reply.content.status;
   const auto* name = status == 200 ? "" : status == 202 ? "event: running\n" : "event: failure\n";
   return {{200,
-           caller.knows(answer, tag)
+           caller.knows(reply, tag)
                ? ":\n\n"
-               : absl::StrCat(name, "id: ", tag, "\ndata: ", answer.content.body, "\n\n"),
+               : absl::StrCat(name, "id: ", tag, "\ndata: ", reply.content.body, "\n\n"),
            "text/event-stream"},
           "X-Accel-Buffering: no\r\n",
           http::reply::part::event};

@@ -21,12 +21,18 @@ struct wait_headers {
   bool wants_stream = false;
 };
 
-// A hash of the status and the body, without quotes.
-std::string tag_of(const http::reply& answer);
+// The waiters of one answer share it, so that its body is hashed once.
+struct tagged_reply {
+  explicit tagged_reply(http::reply answer);
+
+  http::reply reply;
+  std::string tag;  // a hash of the status and the body, without quotes
+};
+
 // Returns the answer with its ETag, or 304 if the caller has it. A failure of the service, which is
 // a status from 500 on, stays as it is.
-http::reply unless_known(http::reply answer, const wait_headers& caller);
+http::reply unless_known(tagged_reply answer, const wait_headers& caller);
 // The same as a server-sent event; an empty one if the caller has it.
-http::reply as_event(const http::reply& answer, const wait_headers& caller);
+http::reply as_event(const tagged_reply& answer, const wait_headers& caller);
 
 }  // namespace troupe

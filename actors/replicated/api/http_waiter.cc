@@ -14,15 +14,16 @@ struct http_waiter {
   void operator()(watched_answer& answer) {
     if (!answer.rendered)
       answer.rendered =
-          std::make_shared<http::reply>(message->reply_to_waiter(answer.code, answer.result));
-    const auto& reply = *static_cast<const http::reply*>(answer.rendered.get());
+          std::make_shared<tagged_reply>(message->reply_to_waiter(answer.code, answer.result));
+    const auto& tagged = *static_cast<const tagged_reply*>(answer.rendered.get());
+    const auto& reply = tagged.reply;
     if (has_started_run) return respond(reply_to_starter(reply));
     if (reply.content.status >= 500) return respond(reply);
     if (caller.wants_stream) {
-      respond(as_event(reply, caller));
+      respond(as_event(tagged, caller));
       return caller.known_tags.clear();  // the stream may come back to that answer
     }
-    respond(provisional_if_unfinished(unless_known(reply, caller)));
+    respond(provisional_if_unfinished(unless_known(tagged, caller)));
   }
 
   static http::reply provisional_if_unfinished(http::reply made) {
@@ -85,7 +86,7 @@ api_call call_with_entry(std::shared_ptr<const json_message> message, api_target
   auto reply = [message = std::move(message), caller, wants_hold, to = std::move(respond)](
                    raft_errc code, const std::string& result) {
     auto made = message->reply_for(code, result);
-    if (message->is_read()) made = unless_known(std::move(made), caller);
+    if (message->is_read()) made = unless_known(tagged_reply(std::move(made)), caller);
     const bool would_wait = wants_hold && (caller.wants_stream || is_unfinished(made));
     to(would_wait ? too_many_waiters() : std::move(made));
   };

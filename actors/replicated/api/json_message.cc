@@ -53,6 +53,14 @@ absl::StatusOr<std::string> read_request(const codec::schema& message, const pub
                               : codec::from_json(message, request.body, style_of(form));
 }
 
+http::reply json_reply(const codec::schema& result, const public_form& form, std::string_view bytes,
+                       api_effect effect) {
+  auto text = codec::to_json(result, bytes, style_of(form));
+  if (text.ok()) return {{200, *std::move(text), "application/json"}};
+  return api_error(500, absl::StrCat("the result has no JSON form: ", text.status().message()),
+                   effect);
+}
+
 api_operation describe_operation(const std::vector<std::string>& types,
                                  const std::vector<std::string>& messages, const public_form& form,
                                  const codec::schema& message, const codec::schema& result,
@@ -85,7 +93,6 @@ api_operation json_message::describe(const std::string& kind, std::string key_na
   o.key_name = std::move(key_name);
   o.has_tags = is_read_;
   o.awaits_run = awaits_run();
-  o.can_wait = is_read_ || awaits_run();
   return o;
 }
 
@@ -107,10 +114,8 @@ bool json_message::is_readable(std::string_view body) const try {
 }
 
 http::reply json_message::reply_with(const codec::schema& type, std::string_view result) const {
-  auto text = codec::to_json(type, result.substr(1), style_of(form_));
-  if (text.ok()) return {{200, *std::move(text), "application/json"}};
-  return api_error(500, absl::StrCat("the result has no JSON form: ", text.status().message()),
-                   is_read_ ? api_effect::none : api_effect::possible);
+  return json_reply(type, form_, result.substr(1),
+                    is_read_ ? api_effect::none : api_effect::possible);
 }
 
 std::string json_message::awaited_entry(std::string_view prefix) const {

@@ -18,6 +18,9 @@ codec::json_style style_of(const public_form& form);
 // Returns the bytes of the message in a request.
 absl::StatusOr<std::string> read_request(const codec::schema& message, const public_form& form,
                                          const api_request& request);
+// The reply with the bytes of a result; 500 with `effect` if they have no JSON form.
+http::reply json_reply(const codec::schema& result, const public_form& form, std::string_view bytes,
+                       api_effect effect);
 
 // Without a key and a `call`. The first of each list of names is the current one.
 api_operation describe_operation(const std::vector<std::string>& types,

@@ -58,16 +58,21 @@ std::vector<codec::protobuf_schema> protobuf_in(const std::string& bytes) {
 
 }  // namespace
 
-api_refuser other_programs::refuser_of(const group_host& host) {
-  const auto& parts = host_vitals::parts_of(host);
-  descriptions own;
-  for (const auto& kind : parts.replicas->kinds()) own.emplace(kind.name, kind.description);
-  return refuser_with(host.system(), std::move(own), std::bind_front(ask_hosts, parts));
+api_refuser other_programs::refuser_of(const group_host& host, api_port& port) {
+  return port.share_refuser([&] {
+    const auto& parts = host_vitals::parts_of(host);
+    descriptions own;
+    for (const auto& kind : parts.replicas->kinds()) own.emplace(kind.name, kind.description);
+    return refuser_with(host.system(), std::move(own), std::bind_front(ask_hosts, parts));
+  });
 }
 
-api_refuser other_programs::refuser_of(const raft& node, const std::string& description) {
-  return refuser_with(node.server().home_system(), {{"", description}},
-                      std::bind_front(ask_members, node.server()));
+api_refuser other_programs::refuser_of(const raft& node, const std::string& description,
+                                       api_port& port) {
+  return port.share_refuser([&] {
+    return refuser_with(node.server().home_system(), {{"", description}},
+                        std::bind_front(ask_members, node.server()));
+  });
 }
 
 void other_programs::refuse(const api_request& request, http::reply refusal,

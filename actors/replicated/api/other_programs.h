@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "actors/group_host.h"
-#include "actors/operations/api/api_operation.h"
+#include "actors/operations/api/api_port.h"
 #include "actors/replicated/types/program_types.h"
 
 namespace troupe {
@@ -28,8 +28,9 @@ class other_programs : public std::enable_shared_from_this<other_programs> {
   // All members, with nothing for one that has not answered.
   using survey = std::map<node_id, std::optional<descriptions>>;
 
-  static api_refuser refuser_of(const group_host& host);
-  static api_refuser refuser_of(const raft& node, const std::string& description);
+  // Both return the refuser that the operations of `port` share.
+  static api_refuser refuser_of(const group_host& host, api_port& port);
+  static api_refuser refuser_of(const raft& node, const std::string& description, api_port& port);
 
   // `find` may block.
   other_programs(caf::actor_system& system, descriptions own, std::function<survey()> find)

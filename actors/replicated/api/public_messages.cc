@@ -69,7 +69,6 @@ struct group_fronts {
 
 absl::Status add_public_messages(const actor_description& program, api_routing routing,
                                  api_port& to) {
-  routing.refuse = to.share_refuser(std::move(routing.refuse));
   const auto shared = std::make_shared<const api_routing>(std::move(routing));
   for (const auto& m : program.public_messages) {
     const auto message = std::make_shared<const json_message>(program, m);
@@ -84,7 +83,7 @@ absl::Status add_public_messages_of_groups(const actor_description& program, con
                                            const std::string& kind, api_port& to) {
   return add_public_messages(program,
                              {kind, "group", group_fronts{program, weak_handle(host), kind},
-                              other_programs::refuser_of(host)},
+                              other_programs::refuser_of(host, to)},
                              to);
 }
 

@@ -45,6 +45,8 @@ class front
 
   // Thread safe.
   const options& settings() const { return options_; }
+  // Null if the front takes no such message. Thread safe.
+  const request_kind* kind_of(const compat::content& message) const;
   // What `start` has made at the first call (waiting/read_watcher.h). Thread safe.
   const std::shared_ptr<void>& watcher(std::shared_ptr<void> (*start)(front& of)) {
     std::call_once(has_watcher_, [&] { watcher_ = start(*this); });
@@ -62,7 +64,6 @@ class front
   bool intercept(const compat::mail& mail, compat::context* where) override;
   // Later requests go into the mailbox, so they stay behind the exit message.
   void on_exit_enqueued() override { intake_.close(); }
-  const request_kind* kind_of(const compat::content& message) const;
   void on_tick(const tick& t);
   void advance();
   void sleep(instant now);
@@ -79,5 +80,11 @@ class front
   std::once_flag has_watcher_;
   std::shared_ptr<void> watcher_;
 };
+
+// Null unless the handle points to a `T` in this process, such as a front or a front_proxy.
+template <class T>
+T* local_actor(const caf::actor& handle) {
+  return handle ? dynamic_cast<T*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
+}
 
 }  // namespace troupe

@@ -1,6 +1,5 @@
 #include "actors/replicated/waiting/waiters.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "actors/protocol/messages/patience.h"
@@ -16,10 +15,8 @@ namespace {
 
 // Null unless this process has made the handle.
 front* front_behind(const caf::actor& handle) {
-  auto* actor = caf::actor_cast<caf::abstract_actor*>(handle);
-  if (const auto* proxy = dynamic_cast<front_proxy*>(actor))
-    return front_behind(proxy->own_front());
-  return dynamic_cast<front*>(actor);
+  const auto* proxy = local_actor<front_proxy>(handle);
+  return proxy != nullptr ? front_behind(proxy->own_front()) : local_actor<front>(handle);
 }
 
 const caf::error* error_in_response(const caf::message& m) {
@@ -67,8 +64,8 @@ class read_waiter : public compat::event_actor {
       return make_error(raft_errc::invalid, "only a plain handle of this process can wait");
     const auto& o = of->settings();
     const auto& m = compat::content_of(request_);
-    const auto kind = std::ranges::find_if(o.kinds, [&](const auto& k) { return k.matches(m); });
-    if (kind == o.kinds.end() || !kind->is_read || kind->type == 0)
+    const auto* kind = of->kind_of(m);
+    if (kind == nullptr || !kind->is_read || kind->type == 0)
       return make_error(raft_errc::invalid, "only a message whose handler is `const` can wait");
     respond_ = kind->respond;
     std::string scratch;

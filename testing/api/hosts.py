@@ -9,11 +9,13 @@ from typing import Any
 
 from testing.process import nodes, programs
 
+SHELVES = 'testing/api/shelves'
+
 
 class Host(programs.Member):
 
     def __init__(self, test: unittest.TestCase, kind: str, number: int, raft_port: int,
-                 *flags: str, program: str = 'testing/api/shelves') -> None:
+                 *flags: str, program: str = SHELVES) -> None:
         self.api_port = nodes.free_ports()
         super().__init__(test, program, number, raft_port, *flags)
         self.command = ['env', f'AS={kind}', f'TROUPE_API_ADDRESS=127.0.0.1:{self.api_port}',
@@ -47,15 +49,17 @@ def call_over(connection: http.client.HTTPConnection, path: str, body: Any = Non
     return response.status, json.load(response)
 
 
-def make(test: unittest.TestCase, kind: str, count: int, *flags: str) -> list[Host]:
+def make(test: unittest.TestCase, kind: str, count: int, *flags: str,
+         program: str = SHELVES) -> list[Host]:
     port = nodes.free_ports(count)
     cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(count))
-    return [Host(test, kind, i + 1, port + i, f'--troupe.cluster={cluster}', *flags)
-            for i in range(count)]
+    return [Host(test, kind, i + 1, port + i, f'--troupe.cluster={cluster}', *flags,
+                 program=program) for i in range(count)]
 
 
-def start(test: unittest.TestCase, kind: str, count: int, *flags: str) -> list[Host]:
-    hosts = [host.start() for host in make(test, kind, count, *flags)]
+def start(test: unittest.TestCase, kind: str, count: int, *flags: str,
+          program: str = SHELVES) -> list[Host]:
+    hosts = [host.start() for host in make(test, kind, count, *flags, program=program)]
     for host in hosts:
         host.await_api()
     return hosts

@@ -15,16 +15,7 @@ DATE = {'from': '2030-01-31T12:00:00Z', 'sender': 'a webhook'}
 
 
 def start(test, release, count):
-    port = nodes.free_ports(count)
-    cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(count))
-    made = [hosts.Host(test, release, i + 1, port + i, f'--troupe.cluster={cluster}',
-                       program=PROGRAM)
-            for i in range(count)]
-    for host in made:
-        host.start()
-    for host in made:
-        host.await_api()
-    return made
+    return hosts.start(test, release, count, program=PROGRAM)
 
 
 def ctl(host, *words):

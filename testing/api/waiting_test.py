@@ -14,14 +14,8 @@ SHOP = 'tools/examples/shop'
 VIEW = '/stock/tea/view'
 
 
-def start(test, count, *flags, kind='', program=SHOP):
-    port = nodes.free_ports(count)
-    cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(count))
-    made = [hosts.Host(test, kind, i + 1, port + i, f'--troupe.cluster={cluster}', *flags,
-                       program=program).start() for i in range(count)]
-    for host in made:
-        host.await_api()
-    return made
+def start(test, count, *flags):
+    return hosts.start(test, '', count, *flags, program=SHOP)
 
 
 def send(host, path, **headers):
@@ -140,7 +134,7 @@ class WaitingTest(unittest.TestCase):
                 self.assertRegex(file.read().decode(), r'(?s)^HTTP/1.1 304.*HTTP/1.1 200.*\n0$')
 
     def test_a_replicated_actor_has_waiters_too(self):
-        three = start(self, 3, kind='first_actor', program='testing/api/orders')
+        three = hosts.start(self, 'first_actor', 3, program='testing/api/orders')
         held = [self.wait_at(host, '/order/view') for host in three]
         three[0].call('/order/add', {'cents': 5})
         self.assertEqual([receive(connection)[2]['cents'] for connection in held], [5] * 3)

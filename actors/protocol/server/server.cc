@@ -120,7 +120,8 @@ void server::start(const log_state& s) {
   TROUPE_EVENT(info) << "node " << node().id << " starts in term " << s.saved.leader.in
                      << ", log ends at " << s.tail.last << ", members " << roster_.members();
   node().board->post([&](metrics& m) {
-    m.life = node_life::running;
+    // The machine may have failed already, and a host restarts only a replica that shows so.
+    if (m.life != node_life::failed) m.life = node_life::running;
     m.found = s.tail.last.index;
     m.last = s.tail.last;
   });

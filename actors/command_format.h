@@ -27,6 +27,13 @@ class unfit_program : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// A machine throws this when its own disk has failed. Its node exits with `storage_failed`, blames
+// no entry or request, and answers none that was under way, so that another node gets it.
+class machine_storage_failure : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
 // Any thread may call it.
 class command_format {
  public:

@@ -153,6 +153,8 @@ void library_machine::query(std::string_view question, frames& results) {
   try {
     const auto entry = parse_entry(question);
     if (!entry || !answer(*entry)) result_ = error_result(make_error(raft_errc::invalid));
+  } catch (const machine_storage_failure&) {
+    throw;
   } catch (...) {
     result_ = error_result(error_of_exception());
   }

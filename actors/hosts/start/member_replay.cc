@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/command_format.h"
 #include "actors/protocol/messages/membership_codec.h"
 #include "actors/protocol/recorder/replay_check.h"
 #include "actors/protocol/state/seed_replay.h"
@@ -26,11 +27,13 @@ class member_replay {
     if (member_.has_snapshot) TROUPE_TRY(load_snapshot());
     while (applied_ < end_) TROUPE_TRY(replay_more());
     return absl::OkStatus();
+  } catch (const machine_storage_failure& e) {
+    return outage_ = absl::UnavailableError(e.what());
   } catch (const std::exception& e) {
     return absl::FailedPreconditionError(
         absl::StrCat("after entry ", applied_.value, ": ", e.what()));
   }
-  // Why the data did not arrive, however the machine has passed that on.
+  // Why the data did not arrive or could not be stored, however the machine has passed that on.
   const absl::Status& outage() const { return outage_; }
 
  private:

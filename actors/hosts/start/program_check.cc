@@ -57,6 +57,8 @@ absl::Status check_backup(const std::string& file, machine& program, check_findi
       found.add(format->review_state(program));
     }
     return absl::OkStatus();
+  } catch (const machine_storage_failure& e) {
+    return absl::UnavailableError(e.what());
   } catch (const std::exception& e) {
     return absl::FailedPreconditionError(e.what());
   }
@@ -283,6 +285,8 @@ absl::Status check_group(const std::string& group, const std::string& kind,
   const auto program = make();
   return program->format() ? check_backup(backup_file_of(backup, group), *program, found)
                            : absl::OkStatus();
+} catch (const machine_storage_failure& e) {
+  return absl::UnavailableError(e.what());
 } catch (const std::exception& e) {
   return absl::FailedPreconditionError(e.what());
 }

@@ -3,6 +3,7 @@
 #include <exception>
 #include <utility>
 
+#include "actors/command_format.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -13,6 +14,8 @@ std::optional<frames> replacements_of(machine& m, machine::moment at, frames_vie
     m.evaluate(at, commands, replacements);
     if (replacements.size() == commands.size()) return replacements;
     TROUPE_EVENT(warn) << "machine::evaluate must add one replacement for each command";
+  } catch (const machine_storage_failure&) {
+    throw;
   } catch (const std::exception& e) {
     TROUPE_EVENT(warn) << "machine::evaluate failed: " << e.what();
   } catch (...) {

@@ -19,7 +19,8 @@ namespace troupe {
 
 inline constexpr size_t max_command_bytes = batch::max_size - (1 << 16);
 
-// One replacement for each command; nothing if the machine has failed to give that.
+// One replacement for each command; nothing if the machine has failed to give that. A
+// machine_storage_failure passes through.
 std::optional<frames> replacements_of(machine& m, machine::moment at, frames_view commands);
 
 class evaluation_queue {

@@ -91,6 +91,20 @@ void machine_activity::end_request(uint64_t fingerprint) {
   screen_.on_success(fingerprint);
 }
 
+machine_activity::disk_wait::disk_wait() {
+  if (of_ == nullptr) return;
+  mark_ = of_->running_.load(relaxed);
+  of_->running_.store(0, relaxed);
+  of_->record_.fingerprint.store(0, relaxed);
+}
+
+machine_activity::disk_wait::~disk_wait() {
+  if (of_ == nullptr) return;
+  of_->record_.fingerprint.store(mark_, relaxed);
+  of_->count_step();
+  of_->running_.store(mark_, relaxed);
+}
+
 core::suspect machine_activity::running_request() const {
   auto running = suspect_of(running_.load(relaxed));
   running.request = id_.load(relaxed);

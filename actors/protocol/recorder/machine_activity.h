@@ -72,6 +72,20 @@ class machine_activity {
     core::suspect_table::verdict verdict_;
   };
 
+  // While it lives, the machine waits for its own disk. The running request is not blamed for that
+  // time, nor for an end of the process during it.
+  class disk_wait {
+   public:
+    disk_wait();
+    ~disk_wait();
+    disk_wait(const disk_wait&) = delete;
+    disk_wait& operator=(const disk_wait&) = delete;
+
+   private:
+    machine_activity* const of_ = current();
+    uint64_t mark_ = 0;  // of that request
+  };
+
   // The time that a machine may spend on a series of handlers, before it commits or answers what it
   // has. Outside a node it never ends.
   class time_slice {

@@ -124,6 +124,7 @@ void state_machine::load(const opened_snapshot& o) {
 void state_machine::on_loaded(const loaded_machine& r, const storage::snapshot_reader& from) {
   if (!r.how.ok()) {
     const std::string why(r.how.message());
+    if (r.has_storage_failed) return exit_with(raft_errc::storage_failed, why);
     if (r.touched && options_.node->format && absl::IsFailedPrecondition(r.how))
       return refuse_program(why);
     if (r.touched) return fail(why);

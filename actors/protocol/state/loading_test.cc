@@ -1,4 +1,5 @@
 // Rules of how a snapshot is loaded, and of machines that keep their state themselves.
+#include "actors/command_format.h"
 #include "actors/protocol/state/snapshot_loader.h"
 #include "actors/protocol/state/state_machine_fixture.h"
 
@@ -126,6 +127,18 @@ TEST_F(loading_test, a_machine_that_cannot_take_one_ends_its_node) {
   start(never, /*load_first=*/true);
   run();
   EXPECT_EQ(board_->get().failure, raft_errc::machine_failed);
+}
+
+TEST_F(loading_test, a_failure_of_the_machines_own_disk_ends_the_node_with_storage_failed) {
+  start(never);
+  give("abc");
+  make();
+  stop();
+  hosted_->meanwhile = [] { throw machine_storage_failure("its disk is gone"); };
+  start(never, /*load_first=*/true);
+  run();
+  EXPECT_EQ(board_->get().failure, raft_errc::storage_failed);
+  EXPECT_EQ(board_->get().failure_text, "its disk is gone");
 }
 
 TEST_F(loading_test, one_that_the_machine_finds_damaged_is_set_aside) {

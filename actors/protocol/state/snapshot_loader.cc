@@ -4,6 +4,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "actors/command_format.h"
 #include "actors/protocol/context/progress_log.h"
 #include "actors/protocol/state/seed_replay.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -70,6 +71,8 @@ loaded_machine snapshot_loader::load() {
     }
     const bool untouched = how.ok() || absl::IsDataLoss(how);
     return {std::move(how), !untouched};
+  } catch (const machine_storage_failure& e) {
+    return {.how = absl::InternalError(e.what()), .touched = true, .has_storage_failed = true};
   } catch (const std::exception& e) {
     return {absl::InternalError(e.what()), true};
   } catch (...) {

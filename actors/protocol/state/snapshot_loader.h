@@ -19,8 +19,9 @@ namespace troupe {
 struct load_machine {};
 struct loaded_machine {
   absl::Status how;
-  bool touched = false;          // the machine's state was changed: after an error it is unknown
-  machine_version version = {};  // that the batches of a seed switched to
+  bool touched = false;             // the machine's state was changed: after an error it is unknown
+  machine_version version = {};     // that the batches of a seed switched to
+  bool has_storage_failed = false;  // the machine has thrown machine_storage_failure
 };
 
 using snapshot_loader_actor = caf::typed_actor<replies_to<load_machine>::with<loaded_machine>>;

@@ -355,6 +355,9 @@ bool state_machine::guarded(Call call, uint32_t wanted, const frames& results) {
   } catch (const unfit_program& e) {
     refuse_program(e.what());
     return false;
+  } catch (const machine_storage_failure& e) {
+    exit_with(raft_errc::storage_failed, e.what());
+    return false;
   } catch (const std::exception& e) {
     return fail(e.what()), false;
   } catch (...) {
@@ -371,10 +374,15 @@ void state_machine::fail(const std::string& why) {
     TROUPE_EVENT(error) << "the state machine has failed in " << activity_.text();
     activity_.on_failure();
   }
+  exit_with(raft_errc::machine_failed, why);
+}
+
+void state_machine::exit_with(raft_errc code, const std::string& why) {
   TROUPE_EVENT(error) << "state machine failed; exiting: " << why;
   failed_ = true;
-  options_.node->board->fail(raft_errc::machine_failed, why);
-  self_->quit(make_error(raft_errc::machine_failed));
+  exit_code_ = code;
+  options_.node->board->fail(code, why);
+  self_->quit(make_error(code));
 }
 
 // The node stays until the leader has had time to ask for its description, so that the cluster's
@@ -402,8 +410,7 @@ void state_machine::serve_visits() {
   for (const auto& [m, to] : std::exchange(visits_, {})) {
     if (!usable() || applied_ < version_known_from()) continue;
     const machine_activity::scope working(activity_, machine_work::visit, applied_);
-    m.what(*options_.hosted);
-    to.deliver(self_, done{});
+    if (guarded([&, &m = m] { m.what(*options_.hosted); })) to.deliver(self_, done{});
   }
 }
 
@@ -520,7 +527,8 @@ raft_errc state_machine::answer_one(std::string_view question, request_id id, fr
   }
   const bool is_answered =
       guarded([&] { options_.hosted->query(question, results); }, results.size() + 1, results);
-  return is_answered ? raft_errc::none : raft_errc::machine_failed;
+  if (is_answered) return raft_errc::none;
+  return exit_code_ == raft_errc::storage_failed ? raft_errc::busy : raft_errc::machine_failed;
 }
 
 void state_machine::refuse(const query& q, raft_errc why) {

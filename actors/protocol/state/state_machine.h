@@ -102,6 +102,7 @@ class state_machine {
   template <class Call>
   bool guarded(Call call, uint32_t wanted = 0, const frames& results = {});
   void fail(const std::string& why);
+  void exit_with(raft_errc code, const std::string& why);
   void refuse_program(const std::string& why);
   caf::result<done> on_visit(const visit& m);
   void serve_visits();
@@ -155,8 +156,9 @@ class state_machine {
   log_index results_after_, results_up_to_;  // for the next machine_news
   alarm results_news_;
   core::log_clock clock_;
-  bool reading_ = false;                         // the log, for a gap
-  bool failed_ = false;                          // the machine threw: it is not called any more
+  bool reading_ = false;  // the log, for a gap
+  bool failed_ = false;   // the machine threw: it is not called any more
+  raft_errc exit_code_ = raft_errc::none;
   caf::strong_actor_ptr listener_;               // a leader that waits for `applied`
   alarm exit_;                                   // of a node whose program is refused
   std::vector<std::pair<visit, route>> visits_;  // that wait for the replay after a start

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/command_format.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
@@ -145,6 +146,63 @@ TEST_F(state_machine_test, results_beyond_the_bound_are_left_out) {
   EXPECT_EQ(o.results.bytes(), query_of("ab").queries.bytes());
   EXPECT_EQ(o.results.size(), 2u);
   EXPECT_EQ(asked_, "abc") << "nothing is asked behind the one that did not fit";
+}
+
+class on_failed_disk final : public machine {
+ public:
+  [[noreturn]] static void fail() { throw machine_storage_failure("its disk is gone"); }
+  void apply(log_index, frames_view, frames&) override { fail(); }
+  void query(std::string_view, frames&) override { fail(); }
+};
+
+class machine_storage_test : public state_machine_test {
+ protected:
+  machine_storage_test() {
+    caf::anon_send_exit(machine_, caf::exit_reason::kill);
+    machine_ = start(share({.board = board_}), std::make_shared<on_failed_disk>());
+    machine_->attach_functor([exit = exit_](const caf::error& why) { *exit = why; });
+  }
+
+  raft_errc answer_to_visit(visit v) {
+    auto heard = raft_errc::none;
+    system_.spawn([&](caf::event_based_actor* self) {
+      self->request(machine_, caf::infinite, std::move(v))
+          .then([](const done&) {},
+                [&](const caf::error& e) { heard = code_of(e, raft_errc::invalid); });
+    });
+    run();
+    return heard;
+  }
+  void expect_storage_failed() {
+    EXPECT_EQ(code_of(*exit_, raft_errc::none), raft_errc::storage_failed);
+    EXPECT_EQ(board_->get().failure, raft_errc::storage_failed);
+    EXPECT_EQ(board_->get().failure_text, "its disk is gone");
+  }
+
+  std::shared_ptr<observed> board_ = std::make_shared<observed>();
+  std::shared_ptr<caf::error> exit_ = std::make_shared<caf::error>();
+};
+
+TEST_F(machine_storage_test, a_failure_in_apply_ends_the_node_and_the_entry_is_not_applied) {
+  batch_builder first;
+  first.add("a");
+  const auto sealed = first.seal(batch_kind::commands, {}, {});
+  caf::anon_send(machine_, apply{log_index(1), {sealed}, {}, false});
+  run();
+  expect_storage_failed();
+  EXPECT_EQ(board_->get().applied, log_index(0));
+}
+
+TEST_F(machine_storage_test, a_failure_in_a_query_ends_the_node_and_the_answer_is_busy) {
+  const auto answer = answer_to(query_of("a"));
+  EXPECT_EQ(answer.code, raft_errc::busy);
+  EXPECT_TRUE(answer.results.empty());
+  expect_storage_failed();
+}
+
+TEST_F(machine_storage_test, a_failure_in_a_visit_ends_the_node_and_the_answer_is_busy) {
+  EXPECT_EQ(answer_to_visit({[](machine&) { on_failed_disk::fail(); }}), raft_errc::busy);
+  expect_storage_failed();
 }
 
 }  // namespace

@@ -38,6 +38,22 @@ TEST_F(hung_machine_test, a_leader_whose_machine_hangs_hands_over_even_if_nobody
   EXPECT_EQ(s.write(leader_).code, raft_errc::none);
 }
 
+// The same holds while it loads a large snapshot, or replays a long log.
+TEST_F(hung_machine_test, a_node_whose_machine_is_far_behind_gets_no_leadership) {
+  auto& s = play(3, 3);
+  s.run_for(200ms);
+  const auto behind = a_follower();
+  s.nodes().hang_machine(behind, true);
+  const auto written = s.begin_write(leader_, 16, 6000);
+  ASSERT_TRUE(s.run_until([&] { return written->has_value(); }, 5s));
+  s.run_for(200ms);
+  EXPECT_EQ(order(transfer{behind}), raft_errc::not_ready);
+  EXPECT_EQ(s.write(leader_, 50ms).code, raft_errc::none);
+  s.nodes().hang_machine(behind, false);
+  s.run_for(200ms);
+  EXPECT_EQ(order(transfer{behind}), raft_errc::none) << reply_.why;
+}
+
 TEST_F(hung_machine_test, a_leader_stays_while_all_machines_hang) {
   auto& s = play(3, 3);
   s.run_for(200ms);

@@ -57,7 +57,9 @@ void handover::start() {
 }
 
 void handover::step() {
-  if (transfer_.try_close(now())) {
+  const bool may_close =
+      transfer_ && (transfer_.is_final() || !relief_.would_pause(transfer_.successor()));
+  if (may_close && transfer_.try_close(now())) {
     leader_.finish_log();
     watch_();
   }

@@ -31,6 +31,11 @@ class machine_watch {
   // It has neither answered nor applied anything for long.
   bool stalled(instant now) const { return waiting_since_ && now >= *waiting_since_ + timeout_; }
   log_index applied() const { return applied_; }
+  // As far as it has reported.
+  log_index applied_at(node_id follower) const {
+    const auto found = followers_.find(follower);
+    return found != followers_.end() ? found->second : log_index();
+  }
   std::set<node_id> ahead() const {
     std::set<node_id> ids;
     for (const auto& [id, applied] : followers_)

@@ -36,6 +36,10 @@ class relief : leader_part {
   // Whether an evaluation runs that may hang, and of which the other members cannot know yet.
   bool has_unreported_evaluation() const;
 
+  // Whether this follower would keep clients waiting while this node could serve them, as while it
+  // loads a large snapshot or replays a long log.
+  bool would_pause(node_id successor) const;
+
   void on_disk_changed() { begin_anew(); }
   void on_machine_state(const machine_state& m);
   void on_purged(log_index upto) { purged_ = std::max(purged_, upto); }

@@ -126,10 +126,18 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
       finish(make_error(raft_errc::unreachable));
   }
 
+  // A host's courier is a client too. A really restored host would refuse it by the id of its
+  // cluster map, but an impostor keeps the old one.
+  bool is_of_client(const Request& m) const {
+    if constexpr (std::is_same_v<Request, propose>)
+      if (m.hops == 0) return true;
+    return from_.incarnation == 0;
+  }
+
   void arrive(const Request& m) {
     const auto target = net_.current(to_);
     if (!target.server || !net_.connected(from_.id, to_) || net_.deserted(address_)) return lost();
-    if (target.is_impostor && from_.incarnation == 0) return lost();
+    if (target.is_impostor && is_of_client(m)) return lost();
     auto* observer = net_.observer(to_, group_);
     const receiver there{{to_, target.incarnation}, observer, directory_seen_by(observer)};
     self_->request(target.server, caf::infinite, m)

@@ -128,6 +128,10 @@ class cow_map {
   const_iterator upper_bound(const Key& key) const {
     return iterator_at(seek(root(), not_above(key)));
   }
+  // The last entry whose key is less than this one; end() if there is none.
+  const_iterator last_below(const Key& key) const {
+    return iterator_at(seek_back(root(), below(key)));
+  }
   const_iterator find(const Key& key) const { return iterator_at(place_of(key)); }
   bool contains(const Key& key) const { return place_of(key).leaf != nullptr; }
   size_t count(const Key& key) const { return contains(key) ? 1 : 0; }
@@ -263,6 +267,16 @@ class cow_map {
     if (const size_t at = count_leading(cells, start); at != cells.size()) return {from, at};
     for (size_t i = count_leading(bounds, start); i < children.size(); ++i)
       if (const auto found = seek(children[i].get(), start); found.leaf != nullptr) return found;
+    return {};
+  }
+
+  // The last entry under `from` before `end`.
+  static place seek_back(const node* from, position end) {
+    if (from == nullptr) return {};
+    const auto& [cells, children, bounds] = *from;
+    if (const size_t count = count_leading(cells, end); count != 0) return {from, count - 1};
+    for (size_t i = std::min(count_leading(bounds, end) + 1, children.size()); i-- > 0;)
+      if (const auto found = seek_back(children[i].get(), end); found.leaf != nullptr) return found;
     return {};
   }
 

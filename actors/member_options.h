@@ -39,6 +39,9 @@ struct api_port_options {
   size_t max_connections = 4096;
 };
 
+// Where a host keeps the states and rows of its entities (tools/docs/entity-store.md).
+enum class entity_store_kind : uint8_t { memory, disk };
+
 struct member_options {
   uint64_t id = 1;
   // The first members, the same text on each: "1=host:port,2=host:port,3=host:port".
@@ -77,6 +80,7 @@ struct member_options {
   // As role_names (network/encryption.h), separated by commas.
   std::string tls_members = {}, tls_operators = {}, tls_clients = {};
   api_port_options api = {};
+  entity_store_kind entity_store = entity_store_kind::memory;  // `disk` needs entities_on_disk.h
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor

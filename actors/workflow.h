@@ -92,6 +92,7 @@ struct workflow {
   using public_messages = decltype(public_messages_of<W>());
   using timers = types<entity_detail::workflow_timer>;
   using tasks = decltype(tasks_of<W>());
+  using rows = types<entity_detail::journal_page, entity_detail::journal_answer>;
   using retired = std::conditional_t<is_retired_type<W>, whole_type, decltype(retired_of<W>())>;
   static constexpr size_t shard_count = entity_detail::shard_count<W>();
   static constexpr version_range versions = entity_detail::versions_of_workflow<W>();
@@ -105,7 +106,7 @@ struct workflow {
   caf::expected<void> on(const W& m, effects& fx) {
     using entity_detail::encode_state;
     if (!input) input = m;
-    return done(typed(*this, fx)->on_start(encode_state(input.value()) == encode_state(m)));
+    return typed(*this, fx).handle(&run::on_start, encode_state(input.value()) == encode_state(m));
   }
   caf::expected<result_type> on(const workflow_result& /*m*/) const {
     if (auto why = error_of_run(journal)) return why;
@@ -115,17 +116,19 @@ struct workflow {
       return result.value();
   }
   caf::expected<void> on(const cancel_workflow& m, effects& fx) {
-    return done(typed(*this, fx)->on_cancel(m));
+    return typed(*this, fx).handle(&run::on_cancel, m);
   }
   template <class M>
   requires(decltype(entity_detail::messages_of_workflow<W>())::template has<M>)
       caf::expected<void> on(const M& m, effects& fx) {
-    return done(typed(*this, fx)->on_message(id_of<M>(), codec::description_of<M>().schema,
-                                             codec::encode(m)));
+    return typed(*this, fx).handle(&run::on_message, id_of<M>(), codec::description_of<M>().schema,
+                                   codec::encode(m));
   }
-  void on(const entity_detail::run_ended& m, effects& fx) { typed(*this, fx)->on_child_ended(m); }
+  void on(const entity_detail::run_ended& m, effects& fx) {
+    static_cast<void>(typed(*this, fx).handle(&run::on_child_ended, m));
+  }
   caf::expected<void> on(const entity_detail::workflow_timer& m, effects& fx) {
-    return done(typed(*this, fx)->on_timer(m));
+    return typed(*this, fx).handle(&run::on_timer, m);
   }
 
   // A call without a handler for its response is repeated if it meets a limit at its target.
@@ -149,11 +152,17 @@ struct workflow {
   }
 
  private:
+  using run = entity_detail::workflow_run;
+
   class typed final : public entity_detail::typed_run {
    public:
     typed(workflow& state, const effects& fx)
         : state_(state), run_(state.journal, entity_detail::write_of(fx), *this) {}
-    entity_detail::workflow_run* operator->() { return &run_; }
+    caf::expected<void> handle(auto event, auto&&... arguments) {
+      if (auto why = (run_.*event)(std::forward<decltype(arguments)>(arguments)...)) return why;
+      run_.save();
+      return {};
+    }
 
    private:
     void call(entity_detail::replay& pass) override {
@@ -183,20 +192,17 @@ struct workflow {
     }
 
     workflow& state_;
-    entity_detail::workflow_run run_;
+    run run_;
     std::optional<W> next_input_;
     std::optional<stored_result> result_;
   };
 
-  static caf::expected<void> done(caf::error why) {
-    return why ? caf::expected<void>(std::move(why)) : caf::expected<void>();
-  }
   static void on_answer(const entity_detail::step_answer& answer,
                         entity_detail::entity_write& write) {
     const auto& stored = write.state();
     if (!stored) return;
     auto state = entity_detail::decode_state<workflow>(*stored);
-    typed(state, effects(write))->on_answer(answer);
+    static_cast<void>(typed(state, effects(write)).handle(&run::on_answer, answer));
     write.finish(entity_detail::encode_state(state));
   }
 };

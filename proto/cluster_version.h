@@ -30,6 +30,7 @@ enum class cluster_version : uint16_t {
   // Release 0.7.0.
   set_aside_calls = 6,  // a shard keeps a call that it cannot handle yet, and responds later
   task_attempts = 6,    // a shard logs when an attempt begins, and remembers erased entities
+  entity_rows = 6,      // a shard logs changes of rows
 
   newest = 6,  // of this release
 };

@@ -7,6 +7,7 @@
 #include "actors/entities/api/entities_api.h"
 #include "actors/entities/handle/key_router.h"
 #include "actors/entities/hosted_shard.h"
+#include "actors/entities/machine/entity_store_option.h"
 #include "actors/entities/tasks/task_courier.h"
 #include "actors/entities/tasks/task_runner.h"
 #include "actors/hosts/host_vitals.h"
@@ -35,6 +36,7 @@ struct hosted_entities final : kind_monitor, shard_accounting {
   std::string json() const override { return metrics.json(); }
 
   const shard_program& program;
+  entity_store_option store;
 };
 
 absl::Status check_options(const task_options& o) {
@@ -84,7 +86,11 @@ group_kind kind_of(const actor_description& shard) {
   kind.is_permanent = true;
   const auto shared = std::make_shared<hosted_entities>(*shard.shard);
   kind.monitor = shared;
+  kind.configure = [shared](const member_options& options) {
+    return shared->store.apply(options, shared->program.shard_count(), shared->memory);
+  };
   kind.make_machine = [&shard, shared](const std::string& group) {
+    shared->store.prepare_directory();
     return exactly_once(machine_of_shard(shard, group, shared));
   };
   kind.on_start = [start_couriers = kind.on_start, shared](const std::string& group,

@@ -7,6 +7,7 @@
 
 #include "../replicated/handler.h"
 #include "replica/entity_write.h"
+#include "rows.h"
 
 namespace troupe {
 
@@ -23,6 +24,10 @@ class entity_context {
   log_time now() const { return write_.now(); }
   uint64_t type_version() const { return write_.type_version(); }
   uint64_t version() const { return write_.version(); }
+  template <class R>
+  row_reader<R> rows() const {
+    return row_reader<R>(write_.rows());
+  }
 
  private:
   const entity_detail::entity_write& write_;
@@ -76,6 +81,14 @@ class entity_effects {
   // As in effects<T>.
   log_time now() const { return write_.now(); }
 
+  template <class R>
+  row_writer<R> rows() {
+    static_assert(decltype(entity_detail::rows_of<E>())::template has<R>,
+                  "list this type in `rows`");
+    static_assert(!decltype(retired_of<E>())::template has<R>, "this type of row is retired");
+    return row_writer<R>(write_.rows());
+  }
+
   // This entity handles `message` when `delay` has passed in log time. Returns the timer's id.
   template <class M>
   uint64_t after(duration delay, M message) {
@@ -127,7 +140,7 @@ class entity_effects {
     return write_.add_task(std::move(entry), is_valid);
   }
 
-  // When the handler returns, the entity's state and all its timers are gone. Its calls, and the
+  // When the handler returns, the entity's state, rows and timers are gone. Its calls, and the
   // tasks that it has not cancelled, go on. Their responses are `is_for_earlier_entity`.
   void erase() { write_.erase(); }
 

@@ -26,7 +26,11 @@ class hosted_shard final : public machine {
  public:
   hosted_shard(const shard_program& program, std::string group,
                std::shared_ptr<shard_accounting> shared)
-      : account_(std::move(shared)), identity_{program, std::move(group), account_.host().metrics} {
+      : account_(std::move(shared)),
+        identity_{program, std::move(group), account_.host().metrics, [this] {
+                    return account_.host().memory.make_store(identity_.group,
+                                                             identity_.program.shard_count());
+                  }} {
     use(std::make_unique<request_machine>(
         identity_, log_context{.version = program.machine_versions().oldest}));
   }
@@ -49,6 +53,7 @@ class hosted_shard final : public machine {
     });
   }
   void set_time(log_time now) override {
+    check_disk();
     current_->set_time(now);
     update_account();
   }
@@ -60,14 +65,17 @@ class hosted_shard final : public machine {
     return operations{.writes = applied_commands_, .keys = store_->entity_count()};
   }
 
-  // -- the rest is passed on --
-
   void query(std::string_view question, frames& results) override {
     current_->query(question, results);
+    check_disk();
   }
   void evaluate(moment now, frames_view commands, frames& replacements) override {
     current_->evaluate(now, commands, replacements);
+    check_disk();
   }
+
+  // -- the rest is passed on --
+
   std::unique_ptr<snapshot_source> begin_snapshot() override { return current_->begin_snapshot(); }
   std::unique_ptr<digest_source> begin_digest() override { return current_->begin_digest(); }
   std::optional<uint64_t> take_checksum() override { return current_->take_checksum(); }
@@ -90,6 +98,8 @@ class hosted_shard final : public machine {
 
  private:
   const actor_description& description() const { return identity_.program.description(); }
+  // A snapshot or a digest may have met the failure, and neither ends the replica.
+  void check_disk() const { store_->content().records->check(); }
   void update_account() { account_.update(*store_, current_->library().keys); }
 
   std::unique_ptr<shard_machine> new_shard_machine() const {

@@ -1,4 +1,5 @@
-// Two replicas of one shard whose log has outcomes, without a cluster.
+// Two replicas of one shard whose log has outcomes, without a cluster. The follower begins on a
+// fake disk, so each test also compares the two kinds of store.
 #pragma once
 
 #include <memory>
@@ -14,6 +15,7 @@
 #include "actors/entities/program/shard_requests.h"
 #include "actors/entities/replica/shard_draft.h"
 #include "actors/entities/sample_entities.h"
+#include "actors/entities/store/fake_disk.h"
 #include "actors/replicated/types/own_request.h"
 
 namespace samples::outcomes {
@@ -169,9 +171,20 @@ class outcomes_test : public testing::Test {
     return value_in_result<entity_failures>(query(bytes_of({own_request::failures{}})))
         .value_or(entity_failures());
   }
+  // Without a disk, its entities are in memory.
+  template <class... Es>
+  static std::shared_ptr<machine> machine_on(std::shared_ptr<record_disk> disk,
+                                             byte_count memory = MiB(1 << 20)) {
+    const auto& program = shard_description<Es...>();
+    const auto host = std::make_shared<shard_accounting>(*program.shard);
+    if (disk) host->memory.use_disk(std::move(disk), memory);
+    return machine_of_shard(program, "", host);
+  }
   template <class... Es>
   absl::Status restart(std::shared_ptr<machine>& replica) {
-    auto next = machine_of_entities<Es...>();
+    return restart_as(machine_on<Es...>(&replica == &follower_ ? disk_ : nullptr), replica);
+  }
+  absl::Status restart_as(std::shared_ptr<machine> next, std::shared_ptr<machine>& replica) const {
     next->set_version(members_.version);
     auto restored = next->restore(*replica->begin_snapshot());
     if (restored.ok()) replica = std::move(next);
@@ -179,11 +192,12 @@ class outcomes_test : public testing::Test {
   }
   void begin_lottery() {
     leader_ = machine_of_entities<lottery<1>>();
-    follower_ = machine_of_entities<lottery<1>>();
+    follower_ = machine_on<lottery<1>>(disk_);
   }
 
+  std::shared_ptr<fake_disk> disk_ = std::make_shared<fake_disk>();
   std::shared_ptr<machine> leader_ = machine_of_entities<counter, buyer>(),
-                           follower_ = machine_of_entities<counter, buyer>();
+                           follower_ = machine_on<counter, buyer>(disk_);
   command_format::readers members_{.has_all = true, .cluster = cluster_version::outcomes};
   log_time now_{1000};
   log_index next_{1};

@@ -36,7 +36,7 @@ class outside_test : public outcomes_test {
   outside_test() { begin_cluster(); }
   void begin_cluster() {
     leader_ = machine_of_entities<clerk>();
-    follower_ = machine_of_entities<clerk>();
+    follower_ = machine_on<clerk>(disk_);
     write_all({});
   }
   template <class Result>

@@ -14,18 +14,12 @@
 #include "entity_effects.h"
 #include "handle/changes.h"
 #include "handle_description.h"
+#include "program/row_keys.h"
 #include "replica/agenda_index.h"
 
 namespace troupe::entity_detail {
 
 // -- states --
-
-template <class E>
-std::string encode_state(const E& state) {
-  std::string bytes;
-  static_cast<void>(codec::writer(bytes, codec::writer::style::sorted)(state));
-  return bytes;
-}
 
 template <class E>
 E decode_state(std::string_view bytes) {
@@ -60,9 +54,31 @@ template <class E>
   return std::nullopt;
 }
 
+// What entities and rows have in common.
+template <class T>
+[[gnu::cold]] entity_type describe_stored(std::string name) {
+  entity_type t{std::move(name), names_of<T>()};
+  t.is_loadable = [](std::string_view bytes) {
+    T state{};
+    return codec::reader(bytes, codec::max_state_depth / 2).get_all(state);
+  };
+  if constexpr (requires(T & state, uint64_t to) { state.migrate(to); })
+    t.migrate = [](std::string_view bytes, uint64_t to) {
+      auto state = decode_state<T>(bytes);
+      state.migrate(to);
+      return encode_state(state);
+    };
+  t.take_state = [](codec::reader& from) {
+    T state{};
+    static_cast<void>(from(state));
+    return encode_state(state);
+  };
+  return t;
+}
+
 template <class E>
 [[gnu::cold]] entity_type describe_entity() {
-  entity_type t{log_name_of<E>(), names_of<E>()};
+  auto t = describe_stored<E>(log_name_of<E>());
   t.is_workflow = is_workflow<E>;
   t.collection = describe_collection<E>();
   if constexpr (is_retired_type<E>) t.retired_listing = id_of<listing_of<E>>();
@@ -79,25 +95,35 @@ template <class E>
     static const auto bytes = encode_state(E{});
     return bytes;
   };
-  t.is_loadable = [](std::string_view bytes) {
-    E state{};
-    return codec::reader(bytes, codec::max_state_depth / 2).get_all(state);
-  };
-  if constexpr (requires(E & state, uint64_t to) { state.migrate(to); })
-    t.migrate = [](std::string_view bytes, uint64_t to) {
-      auto state = decode_state<E>(bytes);
-      state.migrate(to);
-      return encode_state(state);
-    };
-  t.take_state = [](codec::reader& from) {
-    E state{};
-    static_cast<void>(from(state));
-    return encode_state(state);
-  };
   t.put_state = [](std::string_view bytes, codec::writer& into) {
     static_cast<void>(into(decode_state<E>(bytes)));
   };
   return t;
+}
+
+template <class R>
+const codec::schema& schema_of_key() {
+  return codec::description_of<typename key_of_row<R>::type>().with_cpp_names;
+}
+
+template <class R, const codec::description& (*Describe)()>
+const codec::description& describe_with_key() {
+  static const auto& made = with_key_type(Describe(), schema_of_key<R>());
+  return made;
+}
+
+template <class E, class R>
+[[gnu::cold]] void add_row_type(shard_program& p) {
+  using described = row_of<E, R>;
+  auto t = describe_stored<R>(log_name_of<described>());
+  t.owner = id_of<E>();
+  t.key = &schema_of_key<R>();
+  p.add_row_type(id_of<R>(),
+                 {log_name_of<described>, describe_with_key<R, codec::description_of<described>>,
+                  describe_with_key<R, codec::describe_anew<described>>},
+                 std::move(t));
+  if (is_retired_type<E> || decltype(retired_of<E>())::template has<R>)
+    p.builder().add_retired(id_of<described>());
 }
 
 template <class E>
@@ -177,16 +203,19 @@ class shard {
   [[gnu::cold]] static const shard_program& make() {
     auto& p = shard_program::make(count, described_type::of<shard_layout<Es...>>());
     p.builder().fields().idempotency_window = std::max({idempotency_window_of<Es>()...});
-    (add_entity<Es>(p, typename Es::messages(), timers_of<Es>(), tasks_of<Es>()), ...);
+    (add_entity<Es>(p, typename Es::messages(), timers_of<Es>(), tasks_of<Es>(), rows_of<Es>()),
+     ...);
     return p;
   }
 
-  template <class E, class... Requests, class... Timers, class... Tasks>
+  template <class E, class... Requests, class... Timers, class... Tasks, class... Rows>
   static void add_entity(shard_program& p, types<Requests...> /*requests*/,
-                         types<Timers...> /*timers*/, types<Tasks...> /*tasks*/) {
+                         types<Timers...> /*timers*/, types<Tasks...> /*tasks*/,
+                         types<Rows...> /*rows*/) {
     mistakes::check_entity<E, Es...>(mistakes::handled_by<E>(types<Requests...>()));
     (mistakes::check_event<E, Timers>(), ...);
     p.add_type(describe_entity<E>());
+    (add_row_type<E, Rows>(p), ...);
     add_wrapper<E, list_entities, listing_of<E>, entity_keys>(p, kind::listing);
     p.builder().add_client_message(log_name_of<listing_of<E>>());
     (add_request<E, Requests>(p), ...);

@@ -16,6 +16,7 @@ class api_port;
 class group_host;
 class kind_monitor;
 class worker_board;
+struct member_options;
 
 struct group_kind {
   std::string name;
@@ -33,6 +34,8 @@ struct group_kind {
   std::function<absl::Status(const group_host&, const std::string&, api_port&)> add_to_api = {};
   std::shared_ptr<kind_monitor> monitor = nullptr;  // set by entity_kind
   std::string description = {};  // set by kind_of and entity_kind: as in command_format
+  // Set by entity_kind. A host that starts with member_options calls it before `make_machine`.
+  std::function<absl::Status(const member_options&)> configure = {};
 };
 
 // An extension of each replica's handle (raft::extension), which the host sets before `on_start`.

@@ -6,7 +6,7 @@ file(STRINGS "${root}/actors/protocol/messages/version.h" version REGEX "version
 string(REGEX MATCH "[0-9.]+" version "${version}")
 project(troupe VERSION ${version} LANGUAGES CXX)
 
-option(TROUPE_WITH_ROCKSDB "Offer storage/on_rocksdb.h" OFF)
+option(TROUPE_WITH_ROCKSDB "Offer storage/on_rocksdb.h and actors/entities_on_disk.h" OFF)
 option(TROUPE_WITH_OTLP "Export spans to an OpenTelemetry collector" OFF)
 option(TROUPE_INSTALL "Build all of Troupe by default, and install it" ${PROJECT_IS_TOP_LEVEL})
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)

@@ -43,18 +43,22 @@ set(troupe_library_units
     actors/entities/leader/incoming_calls.cc
     actors/entities/leader/outcome_encoder.cc
     actors/entities/leader/outcome_maker.cc
+    actors/entities/leader/row_purge.cc
     actors/entities/leader/task_evaluation.cc
     actors/entities/leader/turns.cc"
-  "actors/entities/machine/shard_accounting.cc
+  "actors/entities/machine/entity_store_option.cc
+    actors/entities/machine/shard_accounting.cc
     actors/entities/machine/shard_evaluator.cc
     actors/entities/machine/shard_format.cc
     actors/entities/machine/shard_machine.cc"
   "actors/entities/outside/entity_import.cc
     actors/entities/outside/entity_report.cc
+    actors/entities/outside/row_report.cc
     actors/entities/outside/shard_feed.cc
     actors/entities/outside/shard_queries.cc
     actors/entities/outside/shard_tasks.cc"
   "actors/entities/program/keys.cc
+    actors/entities/program/row_keys.cc
     actors/entities/program/shard_program.cc"
   "actors/entities/release_0_5/request_effects.cc
     actors/entities/release_0_5/request_machine.cc
@@ -65,6 +69,7 @@ set(troupe_library_units
     actors/entities/replica/entity_metrics.cc
     actors/entities/replica/entity_table.cc
     actors/entities/replica/entity_write.cc
+    actors/entities/replica/row_write.cc
     actors/entities/replica/set_aside_table.cc
     actors/entities/replica/shard_draft.cc
     actors/entities/replica/shard_snapshot.cc
@@ -72,6 +77,8 @@ set(troupe_library_units
     actors/entities/replica/state_patch.cc
     actors/entities/replica/task_draft.cc
     actors/entities/replica/task_table.cc"
+  "actors/entities/store/disk_store.cc
+    actors/entities/store/memory_store.cc"
   "actors/entities/tasks/attempt_queue.cc
     actors/entities/tasks/hosted_worker.cc
     actors/entities/tasks/open_attempts.cc
@@ -80,6 +87,7 @@ set(troupe_library_units
     actors/entities/tasks/worker_threads.cc"
   "actors/entities/workflows/journal.cc
     actors/entities/workflows/journal_report.cc
+    actors/entities/workflows/journal_rows.cc
     actors/entities/workflows/replay.cc
     actors/entities/workflows/workflow_run.cc"
   "actors/hosts/admin_threads.cc
@@ -473,6 +481,7 @@ set(troupe_library_units
   "tools/package/built_with.cc"
 )
 set(troupe_rocksdb_units
+  "actors/entities/store/rocksdb_disk.cc"
   "storage/rocksdb/on_rocksdb.cc
     storage/rocksdb/rocksdb_records.cc
     storage/rocksdb/rocksdb_storage.cc
@@ -651,21 +660,25 @@ set(troupe_headers
   "actors/entities/leader/incoming_calls.h"
   "actors/entities/leader/outcome_encoder.h"
   "actors/entities/leader/outcome_maker.h"
+  "actors/entities/leader/row_purge.h"
   "actors/entities/leader/task_evaluation.h"
   "actors/entities/leader/turns.h"
   "actors/entities/local_shard.h"
+  "actors/entities/machine/entity_store_option.h"
   "actors/entities/machine/shard_accounting.h"
   "actors/entities/machine/shard_evaluator.h"
   "actors/entities/machine/shard_format.h"
   "actors/entities/machine/shard_machine.h"
   "actors/entities/outside/entity_import.h"
   "actors/entities/outside/entity_report.h"
+  "actors/entities/outside/row_report.h"
   "actors/entities/outside/shard_feed.h"
   "actors/entities/outside/shard_queries.h"
   "actors/entities/outside/shard_tasks.h"
   "actors/entities/program/attempt_changes.h"
   "actors/entities/program/keys.h"
   "actors/entities/program/outcome.h"
+  "actors/entities/program/row_keys.h"
   "actors/entities/program/shard_messages.h"
   "actors/entities/program/shard_program.h"
   "actors/entities/program/shard_requests.h"
@@ -680,7 +693,10 @@ set(troupe_headers
   "actors/entities/replica/entity_table.h"
   "actors/entities/replica/entity_write.h"
   "actors/entities/replica/erasure_table.h"
+  "actors/entities/replica/merged_scan.h"
   "actors/entities/replica/queue_usage.h"
+  "actors/entities/replica/row_tables.h"
+  "actors/entities/replica/row_write.h"
   "actors/entities/replica/set_aside_table.h"
   "actors/entities/replica/shard_draft.h"
   "actors/entities/replica/shard_snapshot.h"
@@ -688,7 +704,12 @@ set(troupe_headers
   "actors/entities/replica/state_patch.h"
   "actors/entities/replica/task_draft.h"
   "actors/entities/replica/task_table.h"
+  "actors/entities/replica/value_stream.h"
+  "actors/entities/rows.h"
   "actors/entities/shard.h"
+  "actors/entities/store/record_database.h"
+  "actors/entities/store/record_store.h"
+  "actors/entities/store/rocksdb_disk.h"
   "actors/entities/tasks/attempt_queue.h"
   "actors/entities/tasks/hosted_worker.h"
   "actors/entities/tasks/open_attempts.h"
@@ -700,9 +721,11 @@ set(troupe_headers
   "actors/entities/workflows/flow.h"
   "actors/entities/workflows/journal.h"
   "actors/entities/workflows/journal_report.h"
+  "actors/entities/workflows/journal_rows.h"
   "actors/entities/workflows/replay.h"
   "actors/entities/workflows/workflow_messages.h"
   "actors/entities/workflows/workflow_run.h"
+  "actors/entities_on_disk.h"
   "actors/entity.h"
   "actors/exactly_once.h"
   "actors/group_host.h"

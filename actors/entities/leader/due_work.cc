@@ -1,15 +1,50 @@
 #include "actors/entities/leader/due_work.h"
 
 #include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
 
+#include "actors/entities/leader/row_purge.h"
 #include "actors/entities/leader/task_evaluation.h"
+#include "actors/entities/replica/row_tables.h"
 
 namespace troupe::entity_detail {
 namespace {
 
-// A freeze keeps the entities of a retired type, so that they can be exported.
-bool needs_migration(const shard_store& store, const entity_table& table) {
-  return table.migrates_from() && !(table.is_retired() && store.content().is_frozen);
+// A freeze keeps the entities of a retired type, so that they can be exported. Retired rows are
+// only erased, through their sets.
+bool needs_migration(const shard_store& store, type_hash type, const entity_table& table) {
+  if (!table.migrates_from()) return false;
+  if (table.is_retired()) return !store.content().is_frozen;
+  return store.program().find(type) != nullptr &&
+         !store.program().description().types.retired.contains(type);
+}
+
+struct outdated_keys {
+  std::vector<std::string> keys;
+  std::optional<std::string> next;  // where the pass goes on after them
+};
+
+outdated_keys next_outdated(const entity_table& table) {
+  constexpr size_t keys_per_step = 1024, bytes_per_step = 1 << 20;
+  outdated_keys found;
+  size_t count = 0, bytes = 0;
+  table.scan({table.migrates_from().value_or("")}, [&](auto key, const auto& stored) {
+    if (count++ == keys_per_step || bytes >= bytes_per_step) found.next = key;
+    if (!found.next && table.is_outdated(stored.layout)) found.keys.emplace_back(key);
+    bytes += stored.bytes.size();
+    return !found.next;
+  });
+  return found;
+}
+
+void erase_retired(outcome_maker& maker, const entity_id& record) {
+  const auto& owners = maker.draft().store().row_owners();
+  if (const auto rows = owners.find(table_of_sets(record.type)); rows != owners.end())
+    maker.clear_rows(rows->first, {rows->second, record.key});
+  else
+    maker.add_outcome({record, {state_change::kind::erased}});
 }
 
 }  // namespace
@@ -19,7 +54,8 @@ log_time due_work::due(const shard_store& store) const {
   auto first = store.asked().end_of_pause();
   const auto consider = [&first](log_time at) { first = earlier_of(first, at); };
   for (const auto& [type, table] : store.content().tables)
-    if (needs_migration(store, table)) consider(std::max(now.next(), next_migration_));
+    if (needs_migration(store, type, table)) consider(std::max(now.next(), next_migration_));
+  if (has_erased_rows(store)) consider(now.next());
   if (const auto& calls = store.content().set_aside.by_time(); !calls.empty())
     consider(log_time(calls.begin()->first));
   if (store.content().tasks.cancelled() != 0) consider(std::max(now.next(), next_cancelled_));
@@ -40,26 +76,32 @@ void due_work::run(outcome_maker& maker, incoming_calls& calls) {
     next_cancelled_ = maker.draft().now() + entity_write::wait_for_members_ms;
   if (!maker.draft().store().content().is_frozen) fire_timers(maker);
   calls.run_due();
-  if (maker.draft().now() < next_migration_) return;
-  for (const auto& [type, table] : maker.draft().store().content().tables)
-    if (needs_migration(maker.draft().store(), table)) return migrate_some(maker, type, table);
+  const auto& store = maker.draft().store();
+  const auto outdated = std::ranges::find_if(store.content().tables, [&](const auto& table) {
+    return needs_migration(store, table.first, table.second);
+  });
+  if (outdated != store.content().tables.end() && maker.draft().now() >= next_migration_)
+    migrate_some(maker, outdated->first, outdated->second);
+  // This comes last, or the migration would put a row that is purged.
+  if (has_erased_rows(store) && maker.take_turn(turns::source::erased_rows))
+    purged_set_ = purge_some_rows(maker, purged_set_);
 }
 
 void due_work::migrate_some(outcome_maker& maker, type_hash type, const entity_table& table) {
-  constexpr size_t keys_per_step = 1024;
-  auto next = table.states().lower_bound(*table.migrates_from());
-  const auto end = table.states().end();
-  for (size_t i = 0; i < keys_per_step && next != end; ++i, ++next) {
-    const entity_id entity{type, next->first};
+  auto [keys, next] = next_outdated(table);
+  for (auto& key : keys) {
+    const entity_id entity{type, std::move(key)};
     const auto stored = maker.draft().find(entity);
     if (!stored || !table.is_outdated(stored->layout)) continue;
-    if (!maker.take_turn(turns::source::migration)) break;
-    if (table.is_retired()) maker.add_outcome({entity, {state_change::kind::erased}});
-    if (table.is_retired() || maker.migrate(entity)) continue;
-    next_migration_ = maker.draft().now() + entity_write::wait_for_members_ms;
+    if (maker.take_turn(turns::source::migration)) {
+      if (table.is_retired()) erase_retired(maker, entity);
+      if (table.is_retired() || maker.migrate(entity)) continue;
+      next_migration_ = maker.draft().now() + entity_write::wait_for_members_ms;
+    }
+    next = entity.key;
     break;
   }
-  maker.add_step(migration_step{type, next != end ? std::optional(next->first) : std::nullopt});
+  maker.add_step(migration_step{type, std::move(next)});
 }
 
 void due_work::fire_timers(outcome_maker& maker) {

@@ -1,9 +1,10 @@
 // What the leader of a shard does without a request: it responds for cancelled tasks, fires timers,
-// runs the calls that it has set aside, and migrates stored entities. Each evaluation does a small
-// part of it.
+// runs the calls that it has set aside, migrates stored entities, and purges erased rows. Each
+// evaluation does a small part of it.
 #pragma once
 
 #include <set>
+#include <string>
 #include <utility>
 
 #include "actors/entities/leader/incoming_calls.h"
@@ -36,6 +37,7 @@ class due_work {
   log_time next_pass_;
   uint64_t valid_at_ = 0;
   log_time next_migration_, next_cancelled_;
+  std::string purged_set_;
 };
 
 }  // namespace troupe::entity_detail

@@ -87,14 +87,22 @@ absl::Status outcome_encoder::encode_effect(entity_effect& effect) {
     effect.schema = own.schema;
     return absl::OkStatus();
   }
-  if (!messages_.contains(entry.id))
-    messages_[entry.id] =
-        conversion_to(logged != nullptr ? logged->schema : "", own.schema, own.name);
-  const auto offset = effect.entry.size() - entry.body.size();
-  if (convert_in_place(messages_[entry.id], effect.entry, offset).ok()) return absl::OkStatus();
-  return decide_after(agreement_.widen(entry.id, [&](const message_type& wider) {
-    return convert_in_place(conversion_to(wider.schema, own.schema, own.name), effect.entry,
-                            offset);
+  return encode_value(entry.id, effect.entry, effect.entry.size() - entry.body.size());
+}
+
+absl::Status outcome_encoder::encode_row(type_hash type, std::string& row) {
+  return encode_value(type, row, 0);
+}
+
+absl::Status outcome_encoder::encode_value(type_hash id, std::string& bytes, size_t offset) {
+  const auto into = [&](const message_type* logged) {
+    const auto& own = program_.description().types.messages.at(id);
+    return conversion_to(logged != nullptr ? logged->schema : "", own.schema, own.name);
+  };
+  if (!messages_.contains(id)) messages_[id] = into(agreement_.agreed()->types.find(id));
+  if (convert_in_place(messages_[id], bytes, offset).ok()) return absl::OkStatus();
+  return decide_after(agreement_.widen(id, [&](const message_type& wider) {
+    return convert_in_place(into(&wider), bytes, offset);
   }));
 }
 

@@ -24,6 +24,7 @@ class outcome_encoder {
   std::optional<frames> filter(frames_view commands) { return filter_(commands); }
   // Converts the state and the effects to the agreed types. Precondition: there is no decision.
   absl::Status encode(entity_outcome& o);
+  absl::Status encode_row(type_hash type, std::string& row);
   // Checks that each member could pass the result on to the request's sender.
   absl::Status check_result(const addressed_message& request, std::string_view result) const;
 
@@ -38,6 +39,8 @@ class outcome_encoder {
   const command_format::readers& with_decide(command_format::readers& members);
   absl::Status encode_state(type_hash type, std::string& state);
   absl::Status encode_effect(entity_effect& effect);
+  // The value begins at `offset`.
+  absl::Status encode_value(type_hash id, std::string& bytes, size_t offset);
   absl::Status decide_after(const absl::Status& widened);
 
   const shard_program& program_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/replica/row_tables.h"
 #include "actors/entities/replica/state_patch.h"
 #include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/handler.h"
@@ -21,6 +22,29 @@ size_t size_of_outcome(const entity_outcome& o) {
     size += of_numbers + effect.entry.size() + effect.schema.size();
   if (o.event && o.event->retry) size += o.event->retry->entry.size() + o.event->error.size();
   return size;
+}
+
+size_t logged_size_of(const entity_id& record, const std::optional<std::string>& value) {
+  constexpr size_t of_numbers = 16;
+  return of_numbers + record.key.size() + (value ? value->size() : 0);
+}
+
+size_t size_of_rows(const row_changes& rows) {
+  size_t size = 0;
+  for (const auto& [record, value] : rows.records) size += logged_size_of(record, value);
+  return size;
+}
+
+int64_t growth_of_calls(const entity_outcome& o) {
+  int64_t growth = 0;
+  for (const auto& effect : o.effects)
+    if (effect.is_call() && !o.erases()) growth += queue_usage::size_in(effect.queue, effect.entry);
+  return growth;
+}
+
+std::string key_of_owner(const shard_program& program, const entity_id& entity_or_row) {
+  const auto& [type, key] = entity_or_row;
+  return program.at(type).is_row() ? row_address(key).owner : key;
 }
 
 handled_message unhandled(const addressed_message& m, handled_message::cause by, caf::error why) {
@@ -122,21 +146,31 @@ caf::error outcome_maker::respond(const addressed_message& m) {
 
 void outcome_maker::admit(handled_message& h, bool ignores_memory) {
   using why = handled_message::cause;
-  if (const auto encoded = encoder_.encode(h.outcome); !encoded.ok())
+  if (const auto encoded = encode(h); !encoded.ok())
     h.fail(why::rollout, rollout_error(std::string(encoded.message())));
-  if (size_of_outcome(h.outcome) + h.result.size() > max_outcome_bytes)
-    h.fail(why::limit, make_error(raft_errc::too_large,
-                                  absl::StrCat("a write makes at most ", max_outcome_bytes,
-                                               " bytes of result, timers and calls")));
+  if (size_of_outcome(h.outcome) + size_of_rows(h.rows) + h.result.size() > max_outcome_bytes)
+    h.fail(
+        why::limit,
+        make_error(raft_errc::too_large,
+                   absl::StrCat("a write makes at most ", max_outcome_bytes, " bytes of result, ",
+                                h.rows.records.empty() ? "" : "rows, ", "timers and calls")));
   const auto of_timers = growth_of_timers(h.outcome);
   h.fail(why::limit, check_queues(h.outcome, of_timers > 0));
   if (h.error) return;
-  const auto growth = of_timers + growth_of_state_and_calls(h.outcome);
-  if (growth > 0 && !ignores_memory) h.fail(why::limit, check_memory());
+  h.fail(why::limit, take_space(growth_of_state(h.outcome) + h.rows.growth,
+                                of_timers + growth_of_calls(h.outcome), ignores_memory));
   if (h.error) return;
-  free_memory_ -= growth;
   add_outcome(std::exchange(h.outcome, {}));
+  add_rows(std::move(h.rows));
   for (const auto agenda_id : h.cancelled_tasks) cancel_task(agenda_id);
+}
+
+absl::Status outcome_maker::encode(handled_message& h) {
+  TROUPE_TRY(encoder_.encode(h.outcome));
+  for (auto& [record, value] : h.rows.records)
+    if (value && draft_.program().find(record.type) != nullptr)
+      TROUPE_TRY(encoder_.encode_row(record.type, *value));
+  return absl::OkStatus();
 }
 
 // The response is due work, so that the write adds only a few bytes for each task.
@@ -147,7 +181,7 @@ void outcome_maker::cancel_task(uint64_t agenda_id) {
 }
 
 caf::error outcome_maker::check_memory() const {
-  if (free_memory_ > 0) return {};
+  if (free_.memory > 0) return {};
   return make_error(raft_errc::read_only, "the entities have reached entity-memory");
 }
 
@@ -188,7 +222,10 @@ bool outcome_maker::migrate(const entity_id& entity) {
   const auto made = add_migrated(entity);
   if (absl::IsUnavailable(made)) return false;
   if (!made.ok() && !has_decided())
-    log_failure(entity.key, "cannot be migrated", std::string(made.message()));
+    log_failure(key_of_owner(draft_.program(), entity),
+                draft_.program().at(entity.type).is_row() ? "has a row that cannot be migrated"
+                                                          : "cannot be migrated",
+                std::string(made.message()));
   return true;
 }
 
@@ -199,21 +236,29 @@ absl::Status outcome_maker::add_migrated(const entity_id& entity) {
   if (running.must_wait() || !machine_activity::hold_back(entity.type).empty())
     return absl::UnavailableError("");
   machine_activity::on_handler(entity.type);
-  machine_activity::on_key(entity.key);
+  machine_activity::on_key(key_of_owner(draft_.program(), entity));
   TROUPE_TRY_LET(auto state, draft_.load(entity));
   entity_outcome o{entity, {state_change::kind::whole, std::move(state).value_or("")}};
   if (!draft_.program().at(entity.type).is_loadable(o.state.bytes))
     return absl::InvalidArgumentError("its state could not be loaded again");
   if (o.state.bytes.size() > max_outcome_bytes)
     return absl::InvalidArgumentError("its state is too large");
-  TROUPE_TRY(encoder_.encode(o));
-  add_outcome(std::move(o));
+  if (draft_.program().at(entity.type).is_row()) {
+    TROUPE_TRY(encoder_.encode_row(entity.type, o.state.bytes));
+    add_record(entity, std::move(o.state.bytes));
+  } else {
+    TROUPE_TRY(encoder_.encode(o));
+    add_outcome(std::move(o));
+  }
   return absl::OkStatus();
 }
 
 // A patch is possible only against bytes that all replicas have.
 void outcome_maker::add_outcome(entity_outcome&& o) {
   TROUPE_CHECK(o.state.how <= state_change::kind::whole, "the draft gets whole states");
+  if (o.erases())
+    for (const auto& [rows, owner] : draft_.store().row_owners())
+      if (owner == o.entity.type) clear_rows(rows, o.entity);
   std::optional<state_change> patch;
   const auto before =
       o.state.how == state_change::kind::whole ? draft_.find(o.entity) : std::nullopt;
@@ -223,6 +268,37 @@ void outcome_maker::add_outcome(entity_outcome&& o) {
   entry_bytes_ += size_of_outcome(o);
   if (patch) o.state = *std::move(patch);
   add_step(std::move(o));
+}
+
+// A patch of a small row would save less than the look at the old one costs.
+void outcome_maker::add_record(entity_id record, std::optional<std::string> value) {
+  constexpr size_t min_patched = 256;
+  TROUPE_CHECK(draft_.store().logs_rows(), "all members can read a change of a row");
+  entry_bytes_ += logged_size_of(record, value);
+  row_step step{std::move(record), {state_change::kind::erased}};
+  if (value) step.state = {state_change::kind::whole, *std::move(value)};
+  std::optional<state_change> patch;
+  if (step.state.bytes.size() >= min_patched)
+    if (const auto before = draft_.find_record(step.record))
+      patch = make_patch(before->bytes, step.state.bytes);
+  draft_.add(step);
+  if (patch) step.state = *std::move(patch);
+  add_step(std::move(step));
+}
+
+// Without a table, which comes with the type's first row, there is nothing to erase.
+void outcome_maker::add_rows(row_changes&& rows) {
+  while (!rows.records.empty()) {
+    auto change = rows.records.extract(rows.records.begin());
+    if (draft_.store().table_of(change.key().type) != nullptr)
+      add_record(std::move(change.key()), std::move(change.mapped()));
+  }
+}
+
+void outcome_maker::clear_rows(type_hash type, const entity_id& owner) {
+  row_write rows(draft_, owner);
+  rows.clear(type);
+  add_rows(std::move(rows.changes()));
 }
 
 std::string_view outcome_maker::finish_entry(std::string result) {
@@ -259,16 +335,23 @@ int64_t outcome_maker::growth_of_timers(const entity_outcome& o) const {
   return growth;
 }
 
-int64_t outcome_maker::growth_of_state_and_calls(const entity_outcome& o) const {
-  if (o.erases()) return 0;
-  int64_t growth = 0;
-  for (const auto& effect : o.effects)
-    if (effect.is_call()) growth += queue_usage::size_in(effect.queue, effect.entry);
-  if (o.state.how != state_change::kind::whole) return growth;
+int64_t outcome_maker::growth_of_state(const entity_outcome& o) const {
+  if (o.state.how != state_change::kind::whole) return 0;
   const auto before = draft_.find(o.entity);
-  growth += std::ssize(o.state.bytes);
-  return before ? growth - std::ssize(before->bytes)
-                : growth + std::ssize(o.entity.key) + int64_t{entity_table::overhead};
+  return std::ssize(o.state.bytes) +
+         (before ? -std::ssize(before->bytes)
+                 : std::ssize(o.entity.key) + int64_t{entity_table::overhead});
+}
+
+caf::error outcome_maker::take_space(int64_t of_records, int64_t of_effects, bool ignores_limits) {
+  const auto in_memory = of_effects + (free_.disk ? 0 : of_records);
+  if (in_memory > 0 && !ignores_limits)
+    if (auto why = check_memory()) return why;
+  if (free_.disk && *free_.disk <= 0 && of_records > 0 && !ignores_limits)
+    return make_error(raft_errc::read_only, "the disk of the entities is nearly full");
+  free_.memory -= in_memory;
+  if (free_.disk) *free_.disk -= of_records;
+  return {};
 }
 
 // Clients and timers are postponed long before these bounds on calls are reached. The bounds stop

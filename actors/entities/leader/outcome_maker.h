@@ -8,6 +8,7 @@
 #include "actors/entities/leader/outcome_encoder.h"
 #include "actors/entities/leader/turns.h"
 #include "actors/entities/program/shard_requests.h"
+#include "actors/entities/replica/entity_memory.h"
 #include "actors/entities/replica/shard_draft.h"
 
 namespace troupe::entity_detail {
@@ -19,10 +20,10 @@ class outcome_maker {
   static constexpr int64_t max_key_bytes = 256 << 20;  // in each queue
   static constexpr size_t max_call_bytes = 1 << 30;
 
-  // The references must outlive it. `free_memory` is by how much the host's entities may grow.
+  // The references must outlive it.
   outcome_maker(const shard_store& store, outcome_encoder& encoder, turns& time,
-                machine::moment now, int64_t free_memory)
-      : draft_(store, now), encoder_(encoder), turns_(time), free_memory_(free_memory) {
+                machine::moment now, free_space free)
+      : draft_(store, now), encoder_(encoder), turns_(time), free_(free) {
     turns_.begin_evaluation();
   }
 
@@ -56,11 +57,15 @@ class outcome_maker {
   caf::error respond(const addressed_message& m);
   // Adds the retry of a timer or response that has failed. Returns whether the members can read it.
   bool add_retry(const addressed_message& m, handled_message failed);
-  // Logs the entity again, in the newest layout. One that cannot be migrated stays as it is.
+  // Logs the entity or row again, in the newest layout. One that cannot be migrated stays as it is.
   // Returns false if it must be tried again soon.
   bool migrate(const entity_id& entity);
   // Its state and effects must be in the agreed types.
   void add_outcome(entity_outcome&& o);
+  // So must a row. A nullopt erases the record.
+  void add_record(entity_id record, std::optional<std::string> value);
+  // Erases all rows of this type that the entity has.
+  void clear_rows(type_hash type, const entity_id& owner);
   void add_step(auto step) { entry_.steps.emplace_back(std::move(step)); }
   void add_task_step(task_step step);
   void add_attempt_step(attempt_step step);
@@ -77,16 +82,19 @@ class outcome_maker {
  private:
   absl::Status check_result(const addressed_message& request, std::string_view result) const;
   handled_message run_and_admit(const addressed_message& m, uint64_t fired);
+  absl::Status encode(handled_message& h);
+  void add_rows(row_changes&& rows);
   void cancel_task(uint64_t agenda_id);
   absl::Status add_migrated(const entity_id& entity);
   int64_t growth_of_timers(const entity_outcome& o) const;
-  int64_t growth_of_state_and_calls(const entity_outcome& o) const;
+  int64_t growth_of_state(const entity_outcome& o) const;
+  caf::error take_space(int64_t of_records, int64_t of_effects, bool ignores_limits);
   caf::error check_queues(const entity_outcome& o, bool adds_timers) const;
 
   shard_draft draft_;
   outcome_encoder& encoder_;
   turns& turns_;
-  int64_t free_memory_;
+  free_space free_;
   const translator* to_sender_ = nullptr;
   uint64_t last_number_ = draft_.store().content().last_number;
   outcome_entry entry_{.begins_evaluation = true};

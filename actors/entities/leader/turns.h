@@ -26,6 +26,7 @@ class turns {
     requests,   // for one key
     calls,      // of one shard
     responses,  // of one shard
+    erased_rows,
   };
 
   void begin_evaluation();

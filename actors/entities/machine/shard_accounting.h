@@ -30,7 +30,7 @@ class shard_account {
 
  private:
   const std::shared_ptr<shard_accounting> host_;
-  int64_t bytes_ = 0;
+  int64_t record_bytes_ = 0, other_bytes_ = 0;
   std::map<type_hash, type_usage> types_;
 };
 

@@ -56,7 +56,7 @@ void shard_evaluator::prepare_encoder(std::string_view members) {
 
 // Adds the work that was due, and then a replacement for each command. It stops at a decision.
 void shard_evaluator::add_outcomes(machine::moment now, frames_view commands, frames& into) {
-  outcome_maker maker(store_, *encoder_, turns_, now, memory_.free_bytes());
+  outcome_maker maker(store_, *encoder_, turns_, now, memory_.measure());
   // The pass is taken out, so that the next one starts afresh after an exception.
   auto pass = std::exchange(due_work_, {});
   incoming_calls incoming(maker);

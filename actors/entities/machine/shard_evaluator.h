@@ -17,7 +17,7 @@ namespace troupe::entity_detail {
 class shard_evaluator {
  public:
   // All arguments must outlive it.
-  shard_evaluator(shard_store& store, const library_state& library, const entity_memory& memory)
+  shard_evaluator(shard_store& store, const library_state& library, entity_memory& memory)
       : store_(store), library_(library), memory_(memory) {}
 
   // As machine::evaluate and machine::due.
@@ -40,7 +40,7 @@ class shard_evaluator {
 
   shard_store& store_;
   const library_state& library_;
-  const entity_memory& memory_;
+  entity_memory& memory_;
   std::unique_ptr<outcome_encoder> encoder_;
   std::string members_;  // for which the encoder was made
   open_envelope envelope_;

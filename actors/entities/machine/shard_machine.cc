@@ -91,6 +91,11 @@ std::string shard_machine::answer_own(const own_entry& entry) {
   if (library_.agreed)
     for (const auto& [name, version] : library_.agreed->entity_versions)
       needs.entities[name] = {store_.table_of(id_of_name(name))->oldest_stored_version(), version};
+  for (const auto& [rows, owner] : store_.row_owners()) {
+    auto& oldest = needs.entities[store_.program().at(owner).name].first;
+    if (const auto& table = *store_.table_of(rows); table.size() != 0)
+      oldest = std::min(oldest, table.oldest_stored_version());
+  }
   return result_with(needs);
 }
 
@@ -115,7 +120,7 @@ std::unique_ptr<snapshot_source> shard_machine::begin_snapshot() {
 }
 
 absl::Status shard_machine::load(snapshot_parts snapshot) {
-  TROUPE_TRY_LET(auto content, load_content(snapshot.rest));
+  TROUPE_TRY_LET(auto content, load_content(snapshot.rest, store_.identity()));
   snapshot.library.asked.separate_jobs();
   set_state(std::move(snapshot.library), std::move(content), snapshot.rest.last());
   return absl::OkStatus();

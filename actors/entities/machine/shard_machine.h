@@ -12,8 +12,7 @@ namespace troupe::entity_detail {
 class shard_machine final : public library_machine {
  public:
   // `memory` is that of the host's entities, and must outlive the machine.
-  shard_machine(const shard_identity& identity, const entity_memory& memory,
-                const log_context& context)
+  shard_machine(const shard_identity& identity, entity_memory& memory, const log_context& context)
       : library_machine(identity.program.description(), context),
         store_(identity, agenda_, context_),
         evaluator_(store_, library_, memory) {}

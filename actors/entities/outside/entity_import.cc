@@ -39,6 +39,14 @@ struct effect_members {
   }
 };
 
+struct row_members {
+  std::string type, key, row_type;
+  std::optional<uint64_t> version;
+  friend auto inspect(auto& f, row_members& r) {
+    return TROUPE_FIELDS(f, r.type, r.key, r.row_type, r.version);
+  }
+};
+
 template <class T>
 absl::StatusOr<T> read_members(const json& object) {
   static const auto* const type =
@@ -63,6 +71,8 @@ absl::Status status_of_error(const caf::error& why) {
   return why ? wrong_line(compat::to_plain(why).text) : absl::OkStatus();
 }
 
+}  // namespace
+
 // One line, in this program's types.
 class parsed_line {
  public:
@@ -72,14 +82,11 @@ class parsed_line {
   absl::Status parse(const std::string& line) try {
     TROUPE_TRY_LET(json object,
                    codec::parse_json(line, {codec::max_state_depth, max_entity_line_bytes}));
+    if (object.contains("row_type")) return parse_row(object);
     const json state = take_member(object, "state");
     json timers = take_member(object, "timers"), tasks = take_member(object, "tasks");
     TROUPE_TRY_LET(const auto members, read_members<line_members>(object));
-    TROUPE_TRY_LET(outcome.entity.type, program_.type_named(members.type));
-    if (program_.at(outcome.entity.type).retired_listing != 0)
-      return wrong_line(members.type, " is retired, so leave its lines out");
-    TROUPE_TRY(status_of_error(check_own_key(members.key, store_.group(), program_.shard_count())));
-    outcome.entity.key = members.key;
+    TROUPE_TRY(set_entity(members.type, members.key));
     last_id = members.last_id;
     if (state.is_null() && (tasks.empty() || !timers.empty())) return wrong_line("it has no state");
     if (!state.is_null()) TROUPE_TRY(named("state", add_state(state, members.version)));
@@ -93,6 +100,12 @@ class parsed_line {
   entity_outcome outcome;
   uint64_t last_id = 0;
   std::vector<uint64_t> earlier_tasks;
+  // If the line is a row of that entity.
+  struct row_line {
+    type_hash type = 0;
+    std::string key, bytes;
+  };
+  std::optional<row_line> row;
 
  private:
   using kind = entity_message::kind;
@@ -101,8 +114,41 @@ class parsed_line {
     return s.ok() ? s : wrong_line(member, ": ", s.message());
   }
 
+  absl::Status set_entity(const std::string& type, const std::string& key) {
+    TROUPE_TRY_LET(outcome.entity.type, program_.type_named(type));
+    if (program_.at(outcome.entity.type).retired_listing != 0)
+      return wrong_line(type, " is retired, so leave its lines out");
+    outcome.entity.key = key;
+    return status_of_error(check_own_key(key, store_.group(), program_.shard_count()));
+  }
+
+  absl::Status parse_row(json& object) {
+    const json key = take_member(object, "row_key"), value = take_member(object, "row");
+    TROUPE_TRY_LET(const auto members, read_members<row_members>(object));
+    TROUPE_TRY(set_entity(members.type, members.key));
+    TROUPE_TRY_LET(const auto id, program_.row_type_named(outcome.entity.type, members.row_type));
+    if (program_.description().types.retired.contains(id))
+      return wrong_line(members.row_type, " is retired, so leave its lines out");
+    if (key.is_null() || value.is_null()) return wrong_line("it needs a row_key and a row");
+    auto encoded = codec::from_parsed_json(*program_.at(id).key, key);
+    TROUPE_TRY(named("row_key", encoded.status()));
+    if (encoded->size() > entity_limits::row_key_bytes)
+      return wrong_line("row_key: it has at most ", entity_limits::row_key_bytes, " bytes");
+    auto bytes = read_value(program_.at(id), value, members.version);
+    TROUPE_TRY(named("row", bytes.status()));
+    row = {id, *std::move(encoded), *std::move(bytes)};
+    return absl::OkStatus();
+  }
+
   absl::Status add_state(const json& value, std::optional<uint64_t> version) {
-    const auto& type = program_.at(outcome.entity.type);
+    TROUPE_TRY_LET(auto state, read_value(program_.at(outcome.entity.type), value, version));
+    outcome.state = {state_change::kind::whole, std::move(state)};
+    return absl::OkStatus();
+  }
+
+  // Of the entity or of one of its rows, which have its version.
+  absl::StatusOr<std::string> read_value(const entity_type& type, const json& value,
+                                         std::optional<uint64_t> version) const {
     const auto* table = store_.table_of(outcome.entity.type);
     if (table == nullptr) return wrong_line("a host lacks this type");
     const auto reached = version.value_or(table->version());
@@ -114,8 +160,8 @@ class parsed_line {
     // This gives sets and maps the order that they have in a stored state.
     codec::reader from(bytes, codec::max_state_depth);
     TROUPE_TRY_LET(auto state, table->migrate(type.take_state(from), reached, type));
-    outcome.state = {state_change::kind::whole, std::move(state)};
-    return status_of_error(check_state(type, outcome.state.bytes));
+    TROUPE_TRY(status_of_error(check_state(type, state)));
+    return state;
   }
 
   // A task begins its attempts anew.
@@ -155,8 +201,6 @@ class parsed_line {
   std::set<uint64_t> ids_;
 };
 
-}  // namespace
-
 import_result check_import(const shard_store& store, const std::vector<std::string>& lines) {
   size_t taken = 0;
   for (machine_activity::time_slice slice; taken < lines.size() && !slice.is_over(); ++taken)
@@ -165,19 +209,46 @@ import_result check_import(const shard_store& store, const std::vector<std::stri
   return {taken};
 }
 
+// It stops after an entity that differs, so that ctl can leave out the rows of that one.
 import_result entity_import::add(const std::vector<std::string>& lines) {
   import_result counts;
-  for (; counts.taken < lines.size() && maker_.take_turn(turns::source::import); ++counts.taken) {
-    counts.error = std::string(add_line(lines[counts.taken], counts).message());
-    if (!counts.error.empty()) break;
+  for (bool stops = false;
+       !stops && counts.taken < lines.size() && maker_.take_turn(turns::source::import);
+       ++counts.taken) {
+    parsed_line line(maker_.draft().store());
+    auto added = line.parse(lines[counts.taken]);
+    if (added.ok()) added = line.row ? add_row(line, counts) : add_entity(line, counts);
+    counts.error = std::string(added.message());
+    if (!added.ok()) break;
+    stops = !line.row && !counts.differing.empty() && counts.differing.back() == counts.taken &&
+            !maker_.draft().program().at(line.outcome.entity.type).rows.empty();
   }
   return counts;
 }
 
-absl::Status entity_import::add_line(const std::string& line, import_result& counts) {
+// The owner is logged again as it is, so that its waiters and the feed learn of the row.
+absl::Status entity_import::add_row(parsed_line& line, import_result& counts) try {
+  auto& [type, key, bytes] = line.row.value();
+  const auto& owner = line.outcome.entity;
+  TROUPE_TRY_LET(auto state, maker_.draft().load(owner));
+  if (!state) return wrong_line("the entity of this row is not stored");
+  row_write rows(maker_.draft(), owner);
+  if (const auto existing = rows.get(type, key)) {
+    ++counts.existing;
+    if (*existing != bytes) counts.differing.push_back(counts.taken);
+    return absl::OkStatus();
+  }
+  rows.put(type, key, std::move(bytes));
+  handled_message h{.outcome = {owner, {state_change::kind::whole, *std::move(state)}},
+                    .rows = std::move(rows.changes())};
+  maker_.admit(h);
+  return status_of_error(h.error);
+} catch (const row_write::refusal& e) {
+  return wrong_line(e.what());
+}
+
+absl::Status entity_import::add_entity(parsed_line& parsed, import_result& counts) {
   const auto& store = maker_.draft().store();
-  parsed_line parsed(store);
-  TROUPE_TRY(parsed.parse(line));
   const auto entity = parsed.outcome.entity;
   TROUPE_TRY_LET(const auto state, maker_.draft().load(entity));
   const auto tasks = store.content().tasks.ids_of(entity);

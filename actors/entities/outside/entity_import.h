@@ -1,5 +1,5 @@
-// Turns the lines of an export (entity_report.h) into outcomes. An entity that exists stays as it
-// is, so an import can be repeated.
+// Turns the lines of an export (entity_report.h) into outcomes. An entity or row that exists stays
+// as it is, so an import can be repeated.
 #pragma once
 
 #include <set>
@@ -11,6 +11,8 @@
 
 namespace troupe::entity_detail {
 
+class parsed_line;
+
 // Finds the first line that cannot be imported.
 import_result check_import(const shard_store& store, const std::vector<std::string>& lines);
 
@@ -21,7 +23,8 @@ class entity_import {
   import_result add(const std::vector<std::string>& lines);
 
  private:
-  absl::Status add_line(const std::string& line, import_result& counts);
+  absl::Status add_entity(parsed_line& parsed, import_result& counts);
+  absl::Status add_row(parsed_line& line, import_result& counts);
 
   outcome_maker& maker_;
   std::set<entity_id> added_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/outside/row_report.h"
+#include "actors/entities/replica/row_tables.h"
 #include "actors/entities/replica/shard_draft.h"
 #include "actors/entities/workflows/journal_report.h"
 #include "actors/protocol/recorder/machine_activity.h"
@@ -137,8 +139,15 @@ absl::StatusOr<std::string> report_state(const shard_store& store, const entity_
 absl::StatusOr<std::string> readable_state(const shard_store& store, const entity_id& entity) {
   const auto& type = store.program().at(entity.type);
   if (!type.is_workflow) return report_state(store, entity);
-  TROUPE_TRY_LET(const auto state, shard_draft(store, {}).load(entity));
-  return state ? report_run(type, *state) : "null";
+  return report_run(shard_draft(store, {}), entity);
+}
+
+// A workflow shows its rows as its steps.
+absl::StatusOr<std::string> member_for_rows(const shard_store& store, const entity_id& entity) {
+  const auto& type = store.program().at(entity.type);
+  if (type.rows.empty() || type.is_workflow) return "";
+  TROUPE_TRY_LET(const auto rows, report_rows(store, entity));
+  return R"(,"rows":)" + rows;
 }
 
 // A list that is cut short makes the line too long.
@@ -173,17 +182,22 @@ absl::StatusOr<std::string> report_entity(const shard_store& store, const std::s
   TROUPE_TRY_LET(const auto id, store.program().type_named(type));
   const entity_id entity{id, key};
   TROUPE_TRY_LET(const auto state, readable_state(store, entity));
+  TROUPE_TRY_LET(const auto rows, member_for_rows(store, entity));
   const effect_list first(store, 100, 1 << 20);
-  return absl::StrCat(begin_object(store, entity), R"(,"shard":)", json_of_text(store.group()),
-                      R"(,"state":)", state, R"(,"timers":)", first.timers_of(entity).with_count(),
-                      R"(,"calls":)", first.calls_of(entity).with_count(), R"(,"tasks":)",
-                      first.tasks_of(entity).with_count(), R"(,"responses":)",
-                      first.failed_responses_of(entity).with_count(), R"(,"set_aside":)",
-                      first.set_aside_for(entity).with_count(), "}");
+  return absl::StrCat(
+      begin_object(store, entity), R"(,"shard":)", json_of_text(store.group()), R"(,"state":)",
+      state, rows, R"(,"timers":)", first.timers_of(entity).with_count(), R"(,"calls":)",
+      first.calls_of(entity).with_count(), R"(,"tasks":)", first.tasks_of(entity).with_count(),
+      R"(,"responses":)", first.failed_responses_of(entity).with_count(), R"(,"set_aside":)",
+      first.set_aside_for(entity).with_count(), "}");
 }
 
 absl::StatusOr<exported_page> export_entities(const shard_store& store, const export_query& query) {
   constexpr size_t full_page = 64 << 10;
+  if (const auto* rows = store.program().find(id_of_name(query.type));
+      rows != nullptr && rows->is_row())
+    return query.has_only_keys ? exported_page()
+                               : export_rows(store, id_of_name(query.type), query.after);
   TROUPE_TRY_LET(const auto type, store.program().type_named(query.type));
   exported_page page;
   machine_activity::time_slice slice;
@@ -227,8 +241,15 @@ shard_summary summarize(const shard_store& store) {
   for (const auto& [target, waiting] : store.asked().calls().all()) made.calls += waiting.size();
   for (const auto id : store.program().type_ids()) {
     const auto* table = store.table_of(id);
-    made.counts[store.program().at(id).name] = table != nullptr ? table->states().size() : 0;
+    made.counts[store.program().at(id).name] = table != nullptr ? table->size() : 0;
     if (table != nullptr) made.changes += table->changes().last();
+  }
+  // The name of a type of row sorts after that of its owner, so an export has the owners first.
+  for (const auto& [rows, owner] : store.row_owners()) {
+    const auto count = store.table_of(rows)->size();
+    if (const auto* type = store.program().find(rows); type != nullptr && count != 0)
+      made.counts[type->name] = count;
+    made.changes += store.table_of(table_of_sets(rows))->changes().last();
   }
   return made;
 }

@@ -11,27 +11,34 @@ namespace {
 absl::Status fill_page(const entity_table& table, const entity_type& type, size_t max_bytes,
                        feed_position& at, change_page& page) {
   const auto& index = table.changes();
-  auto stored = index.stored().upper_bound(at.after);
   auto erased = index.erased().upper_bound(std::max(at.after, at.began_at));
-  for (size_t bytes = 0;;) {
-    const bool has_stored = stored != index.stored().end(),
-               has_erased = erased != index.erased().end();
-    page.has_more = has_stored || has_erased;
-    if (!page.has_more || bytes >= max_bytes) return absl::OkStatus();
-    auto& [key, state] = page.states.emplace_back();
-    if (!has_erased || (has_stored && stored->first < erased->first)) {
-      std::tie(at.after, key) = *stored++;
-      auto loaded = table.load(table.find(key).value(), type);
-      if (!loaded.ok())
-        return absl::UnavailableError(
-            absl::StrCat("'", codec::printable_name(key), "': ", loaded.status().message()));
-      state = *std::move(loaded);
-    } else {
-      at.after = erased->first;
-      key = erased++->second.second;
-    }
+  size_t bytes = 0;
+  const auto add = [&](uint64_t number, const std::string& key, std::optional<std::string> state) {
+    at.after = number;
     bytes += cost_of(key) + (state ? state->size() : 0);
-  }
+    page.states.emplace_back(key, std::move(state));
+  };
+  const auto add_erasures_before = [&](uint64_t number) {
+    for (; erased != index.erased().end() && erased->first < number && bytes < max_bytes; ++erased)
+      add(erased->first, erased->second.second, std::nullopt);
+  };
+  absl::Status failure;
+  index.scan_stored(at.after, [&](uint64_t number, const std::string& key) {
+    add_erasures_before(number);
+    page.has_more = bytes >= max_bytes;
+    if (page.has_more) return false;
+    auto state = table.load(table.find(key).value(), type);
+    if (state.ok())
+      add(number, key, *std::move(state));
+    else
+      failure = absl::UnavailableError(
+          absl::StrCat("'", codec::printable_name(key), "': ", state.status().message()));
+    return failure.ok();
+  });
+  if (page.has_more || !failure.ok()) return failure;
+  add_erasures_before(UINT64_MAX);
+  page.has_more = erased != index.erased().end();
+  return absl::OkStatus();
 }
 
 }  // namespace

@@ -75,9 +75,11 @@ std::string answer_query(const shard_store& store, const own_entry& query) {
 std::string problem_of(const shard_store& store) {
   if (store.content().is_frozen) return "the entities are frozen until `ctl entities thaw`";
   for (const auto& [id, table] : store.content().tables)
-    if (!table.migrates_from() && table.oldest_stored_version() < table.version())
-      return "an entity of " + store.program().at(id).name +
-             " cannot be migrated; the leader's log has its key";
+    if (const auto* type = store.program().find(id);
+        type != nullptr && !table.migrates_from() &&
+        table.oldest_stored_version() < table.version())
+      return absl::StrCat(type->is_row() ? "a row of " : "an entity of ", type->name,
+                          " cannot be migrated; the leader's log has its key");
   if (const auto& calls = store.content().set_aside; !calls.failing().empty()) {
     const auto& to = calls.all().at(*calls.failing().begin()).between.first;
     return absl::StrCat("a call to ", store.program().at(to.type).name, " with the ",

@@ -18,6 +18,9 @@ struct entity_limits {
   static constexpr size_t key_bytes = 1024, state_bytes = 128 << 10, call_bytes = 128 << 10;
   static constexpr uint32_t listed_keys = 1000;
   static constexpr size_t task_bytes = 1 << 20;  // and its result
+  // A row has the limit of a state. One handler reads and writes at most the last two.
+  static constexpr size_t row_key_bytes = 2048;
+  static constexpr size_t read_row_bytes = 16 << 20, written_row_bytes = 32 << 20;
 };
 
 // Asks for the first keys that begin with `prefix` and come after `after`.
@@ -40,6 +43,8 @@ struct entity_keys {
 namespace entity_detail {
 
 inline constexpr size_t max_shards = 256;
+// The log name of a type of row has this between those of its owner and of its struct.
+inline constexpr char row_infix[] = "/row/";
 
 template <class E>
 constexpr size_t shard_count() {

@@ -202,11 +202,25 @@ struct freeze_step {
   friend auto inspect(auto& f, freeze_step& s) { return f(s.is_on); }
 };
 
+// This step and the next need cluster version 6. It changes one record of row_tables.h.
+struct row_step {
+  entity_id record;
+  state_change state = {};
+  friend auto inspect(auto& f, row_step& s) { return f(s.record, s.state); }
+};
+
+// Frees the rows in this range of keys, which no entity has any more.
+struct purge_step {
+  type_hash type = 0;
+  std::string from, before;
+  friend auto inspect(auto& f, purge_step& s) { return f(s.type, s.from, s.before); }
+};
+
 // The payload of shard_request::outcomes, which replaces one command.
 struct outcome_entry {
   using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step,
                             task_step, skipped_ids, freeze_step, set_aside_step, attempt_step,
-                            late_response_step, earlier_task_step>;
+                            late_response_step, earlier_task_step, row_step, purge_step>;
 
   // An entry is valid only after those that were evaluated with it and before it. The numbers show
   // whether one of them was left out, as when its session has just been evicted.

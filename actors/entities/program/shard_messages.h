@@ -73,6 +73,19 @@ struct timer_of {
   friend auto inspect(auto& f, timer_of& t) { return TROUPE_FIELDS(f, t.key, t.id, t.message); }
 };
 
+// A type of row, as the members agree on it. It has the bytes of an `R`. `key` has none: its
+// description says what the type of the keys is (row_keys.h).
+template <class E, class R>
+struct row_of {
+  static std::string make_log_name() {
+    return absl::StrCat(log_name_of<E>(), row_infix, log_name_of<R>());
+  }
+
+  std::monostate key;
+  R row{};
+  friend auto inspect(auto& f, row_of& r) { return TROUPE_FIELDS(f, r.key, r.row); }
+};
+
 // The bytes before the message in a request_to, a task_of and a timer_of.
 inline std::string prefix_of_request(const std::string& key, const entity_id& caller = {}) {
   return codec::encode(std::tie(key, caller));

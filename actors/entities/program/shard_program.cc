@@ -32,10 +32,23 @@ void shard_program::add_type(entity_type type) {
   const auto id = type_ids_.emplace_back(id_of_name(type.name));
   types_[id] = std::move(type);
   // A type that has `migrate` and no `versions` relies on those of the other types.
-  for (auto& [any, t] : types_) {
+  for (const auto entity : type_ids_) {
+    auto& t = types_.at(entity);
     if (!t.has_own_versions && t.migrate != nullptr) t.versions = versions_;
     description_.types.entities[t.name] = {t.versions.oldest.value, t.versions.newest.value};
+    for (const auto& [any, rows] : t.rows) types_.at(rows).versions = t.versions;
   }
+}
+
+// The members agree on it as on a message, so it needs no place in the shard_layout.
+void shard_program::add_row_type(type_hash row, const described_type& row_of, entity_type type) {
+  builder_.add_sent(row_of);
+  auto& owner = types_.at(type.owner);
+  type.versions = owner.versions;
+  type.schema = row_of.describe().schema;
+  type.parsed = codec::schema::parse(type.schema).value().of_last_field();
+  const auto id = owner.rows[row] = id_of_name(type.name);
+  types_[id] = std::move(type);
 }
 
 entity_message& shard_program::add_message(type_hash id, entity_message::kind what,
@@ -98,9 +111,21 @@ std::string_view addressed_message::wrapped() const {
 }
 
 absl::StatusOr<type_hash> shard_program::type_named(const std::string& name) const {
+  return find_named(type_ids_, name);
+}
+
+absl::StatusOr<type_hash> shard_program::row_type_named(type_hash owner,
+                                                        const std::string& name) const {
+  std::vector<type_hash> ids;
+  for (const auto& [any, id] : at(owner).rows) ids.push_back(id);
+  return ids.empty() ? absl::NotFoundError(at(owner).name + " has no rows") : find_named(ids, name);
+}
+
+absl::StatusOr<type_hash> shard_program::find_named(const std::vector<type_hash>& among,
+                                                    const std::string& name) const {
   std::vector<type_hash> found;
   std::string all;
-  for (const auto id : type_ids_) {
+  for (const auto id : among) {
     const auto& names = at(id).names;
     if (std::ranges::count(names, name) != 0) return id;
     if (std::ranges::count(names, name, codec::without_namespace) != 0) found.push_back(id);

@@ -36,6 +36,7 @@ struct public_collection {
   const codec::schema* changes = nullptr;  // of those responses
 };
 
+// Or a type of row.
 struct entity_type {
   std::string name;                // in the log
   std::vector<std::string> names;  // as from names_of
@@ -55,6 +56,12 @@ struct entity_type {
   parsed_schema parsed = {};
   bool is_workflow = false;
   std::optional<public_collection> collection = {};
+  std::map<type_hash, type_hash> rows = {};  // from the id of each struct to that of its row_of
+
+  // Only of a type of row. Its `schema` is that of the row_of, and `parsed` that of the struct.
+  type_hash owner = 0;
+  const codec::schema* key = nullptr;
+  bool is_row() const { return key != nullptr; }
 };
 
 struct entity_handler {
@@ -103,6 +110,8 @@ class shard_program {
   static shard_program& make(size_t shard_count, const described_type& state);
   description_builder& builder() { return builder_; }
   void add_type(entity_type type);
+  // `row_of` describes the struct with the id `row`. Call it after add_type for the owner.
+  void add_row_type(type_hash row, const described_type& row_of, entity_type type);
   // Call it after the builder has the message.
   entity_message& add_message(type_hash id, entity_message::kind what, type_hash entity);
   void add_handler(type_hash message, type_hash entity, entity_handler handler);
@@ -113,12 +122,15 @@ class shard_program {
   size_t shard_count() const { return shard_count_; }
   // The maximum of the types' oldest versions, and of their newest: {0, 2} and {1, 1} give {1, 2}.
   version_range machine_versions() const { return versions_; }
-  // In the order of the program's list.
+  // Of the entities, in the order of the program's list.
   const std::vector<type_hash>& type_ids() const { return type_ids_; }
+  // Of the entities and of their rows.
+  const std::map<type_hash, entity_type>& types() const { return types_; }
   const entity_type* find(type_hash id) const;
   const entity_type& at(type_hash id) const { return types_.at(id); }
   // `name` is any of a type's names, with or without its namespace.
   absl::StatusOr<type_hash> type_named(const std::string& name) const;
+  absl::StatusOr<type_hash> row_type_named(type_hash owner, const std::string& name) const;
   const std::map<type_hash, entity_message>& messages() const { return messages_; }
   const std::string& name_of(type_hash message) const {
     return description_.types.messages.at(message).name;
@@ -129,6 +141,8 @@ class shard_program {
 
  private:
   explicit shard_program(size_t shard_count);
+  absl::StatusOr<type_hash> find_named(const std::vector<type_hash>& among,
+                                       const std::string& name) const;
 
   size_t shard_count_;
   description_builder builder_;

@@ -161,7 +161,7 @@ struct change_page {
 inline constexpr size_t max_entity_line_bytes = 16 << 20;
 
 struct shard_summary {
-  std::map<std::string, uint64_t> counts;  // of the entities, by the names of their types
+  std::map<std::string, uint64_t> counts;  // of entities and rows, by the names of their types
   uint64_t changes = 0;                    // grows with each changed state and each new effect
   uint64_t calls = 0, responses = 0;       // that are pending; no export has them
   bool is_frozen = false;

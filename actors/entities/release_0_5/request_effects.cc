@@ -37,7 +37,7 @@ void request_effects::apply(entity_outcome o) {
 }
 
 entity_table& request_effects::table_of(type_hash type) {
-  return content_.tables.try_emplace(type, program_.at(type).schema).first->second;
+  return content_.table_for(type, program_.at(type).schema);
 }
 
 // The state has no text of an error, since that may differ between the replicas.

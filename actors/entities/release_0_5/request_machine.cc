@@ -40,7 +40,7 @@ std::pair<library_state, shard_content> request_machine::hand_over() {
   auto& content = store_.content();
   if (requests_.has_seen_requests()) content.requests_up_to = context_.at.value;
   // Which empty tables a replica has depends on its program and its snapshots.
-  std::erase_if(content.tables, [](const auto& t) { return t.second.states().empty(); });
+  std::erase_if(content.tables, [](const auto& t) { return t.second.size() == 0; });
   content.index.large_calls.clear();
   content.index.extra_calls.clear();
   return {std::move(library_), std::move(content)};

@@ -6,7 +6,6 @@
 
 #include "actors/entities/release_0_5/request_effects.h"
 #include "actors/entities/replica/shard_draft.h"
-#include "actors/entities/replica/shard_snapshot.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -68,8 +67,9 @@ bool request_state::write(const message_entry& entry, write_context in, std::str
 void request_state::migrate(machine_version to) {
   for (auto& [id, table] : store_->content().tables)
     if (const auto migrate = program_.at(id).migrate)
-      for (const auto& [key, value] : table.states())
-        table.put(key, migrate(entity_table::unpack(value).bytes, to.value));
+      for (auto key = table.first_key_from(""); !key.empty();
+           key = table.first_key_from(key + '\0'))
+        table.put(key, migrate(table.find(key).value().bytes, to.value));
 }
 
 // These two have the bytes of a shard_layout.
@@ -77,20 +77,23 @@ void request_state::save(codec::image& into) const {
   static_cast<void>(codec::writer(into)(store_->content().index));
   const auto style = into.made_for == codec::image::purpose::digest ? codec::writer::style::digest
                                                                     : codec::writer::style::plain;
-  for (const auto id : program_.type_ids())
-    add_table(
-        into, store_->table_of(id),
-        [put = program_.at(id).put_state, style](entity_table::stored state, std::string& out) {
+  const auto in_memory = make_memory_store();
+  const entity_table none(*in_memory, "");
+  for (const auto id : program_.type_ids()) {
+    const auto* table = store_->table_of(id);
+    (table != nullptr ? *table : none)
+        .add_to(into, [put = program_.at(id).put_state, style](const auto& state, auto& out) {
           codec::writer to(out, style);
           put(state.bytes, to);
         });
+  }
 }
 
 std::optional<codec::reader> request_state::load(std::string_view bytes, bool keeps) {
-  shard_content loaded;
+  shard_content loaded(keeps ? store_->identity().make_store() : make_memory_store());
   const auto read_table = [&](type_hash id, codec::reader& f) {
     const auto& type = program_.at(id);
-    auto& table = loaded.tables.try_emplace(id, type.schema).first->second;
+    auto& table = loaded.table_for(id, type.schema);
     read_elements(f, [&] {
       std::string key;
       static_cast<void>(f(key));
@@ -103,7 +106,9 @@ std::optional<codec::reader> request_state::load(std::string_view bytes, bool ke
       static_cast<void>(f(fields_read_by{std::bind_front(read_table, id)}));
   }};
   codec::reader from(bytes, codec::max_state_depth);
-  if (from.get_all(all) && keeps) {
+  const bool is_loaded = from.get_all(all);
+  loaded.records->check();  // since the reader catches exceptions
+  if (is_loaded && keeps) {
     store_->content() = std::move(loaded);
     has_seen_requests_ = true;
   }

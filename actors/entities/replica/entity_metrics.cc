@@ -24,6 +24,7 @@ entity_metrics::entity_metrics(const shard_program& program) {
   for (const auto id : program.type_ids()) {
     types_[id].name = program.at(id).name;
     types_[id].is_workflow = program.at(id).is_workflow;
+    types_[id].has_rows = !program.at(id).rows.empty();
   }
   const auto add = [&](type_hash id, type_hash entity) {
     auto& counted = messages_[{id, entity}];
@@ -63,6 +64,7 @@ void entity_metrics::replace_usage(type_hash type, const type_usage& before,
   sum.count += now.count - before.count;
   sum.bytes += now.bytes - before.bytes;
   sum.tasks += now.tasks - before.tasks;
+  if (sum.has_rows) sum.rows += now.rows - before.rows;
   for (size_t i = 0; sum.is_workflow && i < sum.runs.size(); ++i)
     sum.runs[i] += now.runs[i] - before.runs[i];
 }
@@ -73,8 +75,11 @@ void entity_metrics::add_to(exposition& to) const {
   };
   to.gauge("troupe_entities", "Stored entities in the replicas on this host.");
   each_type(&of_type::count);
-  to.gauge("troupe_entity_bytes", "Memory of their keys, states and feed.");
+  to.gauge("troupe_entity_bytes", "Their keys, states, rows and feed, in memory or on disk.");
   each_type(&of_type::bytes);
+  to.gauge("troupe_entity_rows", "Their rows, with erased ones whose space is not free yet.");
+  for (const auto& [id, t] : types_)
+    if (t.has_rows) to.add(static_cast<uint64_t>(t.rows), {{"type", t.name}});
   to.gauge("troupe_entity_tasks", "Their tasks that have had no response yet.");
   each_type(&of_type::tasks);
   to.gauge("troupe_workflow_runs", "Runs of workflows in the replicas on this host.");

@@ -14,7 +14,7 @@
 namespace troupe::entity_detail {
 
 struct type_usage {
-  int64_t count = 0, bytes = 0, tasks = 0;
+  int64_t count = 0, bytes = 0, tasks = 0, rows = 0;
   run_counts runs = {};
   bool operator==(const type_usage&) const = default;
 };
@@ -49,8 +49,8 @@ class entity_metrics {
   };
   struct of_type {
     std::string name;
-    bool is_workflow = false;
-    std::atomic<int64_t> count = 0, bytes = 0, tasks = 0;
+    bool is_workflow = false, has_rows = false;
+    std::atomic<int64_t> count = 0, bytes = 0, tasks = 0, rows = 0;
     std::array<std::atomic<int64_t>, run_phase_names.size()> runs = {};
 
     std::string json() const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/replica/value_stream.h"
 #include "actors/replicated/handler.h"
 #include "storage/try.h"
 
@@ -15,8 +16,25 @@ entity_table::stored entity_table::unpack(std::string_view value) {
 }
 
 std::optional<entity_table::stored> entity_table::find(const std::string& key) const {
-  const auto found = states_.find(key);
-  return found != states_.end() ? std::optional(unpack(found->second)) : std::nullopt;
+  auto found = states_->find(key);
+  if (!found) return std::nullopt;
+  auto state = unpack(found->bytes);
+  state.owner = std::move(found->owner);
+  return state;
+}
+
+void entity_table::scan(const key_range& range, visitor visit) const {
+  if (size_ == 0) return;
+  states_->scan(range, [&](auto key, auto value) { return visit(key, unpack(value)); });
+}
+
+std::string entity_table::first_key_from(std::string key) const {
+  std::string first;
+  scan({std::move(key)}, [&](auto found, const stored& /*state*/) {
+    first = found;
+    return false;
+  });
+  return first;
 }
 
 void entity_table::put(const std::string& key, std::string_view state) {
@@ -25,26 +43,36 @@ void entity_table::put(const std::string& key, std::string_view state) {
   codec::append_number(value, has_agreed_layout() ? changes_.take_number() : 0);
   value += state;
   count(key, value, 1);
-  states_[key].swap(value);
-  // `value` is the old one now, which is empty for a new key.
-  if (!value.empty()) count(key, value, -1);
+  if (const auto old = states_->exchange(key, std::move(value)); !old.empty()) count(key, old, -1);
 }
 
 void entity_table::erase(const std::string& key, log_time now) {
-  const auto found = states_.find(key);
-  if (found == states_.end()) return;
-  count(key, found->second, -1);
-  states_.erase(key);
+  const auto found = states_->find(key);
+  if (!found) return;
+  count(key, found->bytes, -1);
+  states_->remove(key);
   if (has_agreed_layout()) changes_.add_erased(key, now);
+}
+
+void entity_table::erase_range(const key_range& range) {
+  std::vector<std::string> keys;
+  states_->scan(range, [&](auto key, auto value) {
+    count(keys.emplace_back(key), value, -1);
+    return true;
+  });
+  for (const auto& key : keys) states_->remove(key);
 }
 
 void entity_table::begin_feed(uint64_t retention_ms) {
   if (retention_ms == 0 || changes_.has_begun()) return;
-  changes_.begin(retention_ms);
-  for (const auto& [key, value] : states_) changes_.add_stored(unpack(value).change, key);
+  changes_.begin(retention_ms, *records_);
+  scan({}, [this](auto key, const stored& state) {
+    changes_.add_stored(state.change, std::string(key));
+    return true;
+  });
 }
 
-void entity_table::count(const std::string& key, const std::string& value, int sign) {
+void entity_table::count(const std::string& key, std::string_view value, int sign) {
   const auto state = unpack(value);
   if (sign > 0)
     changes_.add_stored(state.change, key);
@@ -52,16 +80,57 @@ void entity_table::count(const std::string& key, const std::string& value, int s
     changes_.remove_stored(state.change, key);
   layouts_[state.layout].states += sign;
   runs_[static_cast<size_t>(phase_in(state.bytes))] += sign;
-  bytes_ += sign * (key.size() + value.size() + overhead);
+  size_ += sign;
+  bytes_ += sign * (key.size() + value.size());
 }
 
-bool entity_table::recount() {
-  for (const auto& [key, value] : states_) {
-    if (unpack(value).layout >= layouts_.size()) return false;
-    count(key, value, 1);
-  }
-  return !layouts_.empty();
+// -- snapshots ------------------------------------------------------------------------------------
+
+void entity_table::add_records(
+    codec::image& into, std::function<void(std::string_view value, std::string&)> put) const {
+  auto encode_more = [next = states_->begin_reading(), put = std::move(put),
+                      element = std::string()](const codec::image::element_sink& sink) mutable {
+    return next([&](std::string_view key, std::string_view value) {
+      element.clear();
+      codec::append_number(element, key.size());
+      element += key;
+      put(value, element);
+      sink(element);
+    });
+  };
+  into.add({0, size_, std::move(encode_more), [](std::string_view) { return true; }});
 }
+
+void entity_table::add_to(codec::image& into,
+                          std::function<void(const stored&, std::string&)> put) const {
+  add_records(into, [put = std::move(put)](auto value, auto& out) { put(unpack(value), out); });
+}
+
+void entity_table::save(codec::image& into) const {
+  static_cast<void>(codec::writer(into)(layouts_));
+  add_records(into, [](std::string_view value, std::string& out) {
+    codec::append_number(out, value.size());
+    out += value;
+  });
+  static_cast<void>(codec::writer(into)(changes_));
+}
+
+absl::Status entity_table::restore(value_stream& from) {
+  uint64_t left = 0;
+  TROUPE_TRY(from.read(layouts_, left));
+  if (layouts_.empty()) return value_stream::malformed();
+  for (std::string key, previous; left > 0; --left, previous.swap(key)) {
+    std::string value;
+    TROUPE_TRY(from.read(key, value));
+    if (key <= previous || unpack(value).layout >= layouts_.size())
+      return value_stream::malformed();
+    count(key, value, 1);
+    states_->add(key, std::move(value));
+  }
+  return from.read(changes_);
+}
+
+// -- layouts --------------------------------------------------------------------------------------
 
 void entity_table::agree(const std::string& schema, uint64_t version) {
   const bool is_first = !has_agreed_layout();
@@ -81,7 +150,7 @@ uint64_t entity_table::oldest_stored_version() const {
   return used != layouts_.end() ? used->version : version();
 }
 
-absl::StatusOr<std::string> entity_table::load(stored state, const entity_type& as) const {
+absl::StatusOr<std::string> entity_table::load(const stored& state, const entity_type& as) const {
   // With `logged`, the result has all fields of the program.
   using purpose = codec::conversion::purpose;
   const auto& from = layouts_[state.layout];

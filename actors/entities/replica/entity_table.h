@@ -1,18 +1,21 @@
-// The stored entities of one type, as bytes. Replicated state.
+// The stored entities or rows of one type, as bytes. Replicated state.
 #pragma once
 
-#include <map>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "actors/cow_map.h"
 #include "actors/entities/program/shard_program.h"
 #include "actors/entities/replica/change_index.h"
+#include "actors/entities/store/record_store.h"
 
 namespace troupe::entity_detail {
+
+class value_stream;
 
 class entity_table {
  public:
@@ -25,23 +28,31 @@ class entity_table {
   struct stored {
     uint64_t layout = computed_layout;
     std::string_view bytes;
-    uint64_t change = 0;  // as in change_index
+    uint64_t change = 0;                                 // as in change_index
+    std::shared_ptr<const std::string> owner = nullptr;  // as in record_value
   };
-  // Each value is the number of a layout, that of its last change, and then the state.
-  using state_map = cow_map<std::string, std::string>;
-  static stored unpack(std::string_view value);
+  // As in record_map. The state is valid during the call.
+  using visitor = absl::FunctionRef<bool(std::string_view key, const stored& state)>;
 
-  entity_table() = default;
-  // `schema` is that of this program.
-  explicit entity_table(std::string schema) : layouts_{{std::move(schema)}} {}
+  // `records` must outlive the table. `schema` is that of this program.
+  entity_table(record_store& records, std::string schema)
+      : records_(&records), layouts_{{std::move(schema)}}, states_(records.make_map()) {}
 
-  const state_map& states() const { return states_; }
+  size_t size() const { return size_; }
   std::optional<stored> find(const std::string& key) const;
+  void scan(const key_range& range, visitor visit) const;
+  // The first key from this one on; empty if there is none.
+  std::string first_key_from(std::string key) const;
   // The state must be in the newest layout.
   void put(const std::string& key, std::string_view state);
   void erase(const std::string& key, log_time now);
+  // The feed does not learn of these.
+  void erase_range(const key_range& range);
   const run_counts& runs() const { return runs_; }  // if it is of a workflow
-  size_t bytes() const { return bytes_ + changes_.bytes(); }
+  // What it takes in its record_store, about.
+  size_t bytes() const {
+    return bytes_ + changes_.stored_bytes() + (records_->is_on_disk() ? 0 : size_ * overhead);
+  }
 
   // Does nothing if it has begun, or if `retention_ms` is 0.
   void begin_feed(uint64_t retention_ms);
@@ -56,7 +67,7 @@ class entity_table {
   uint64_t version() const { return layouts_.back().version; }
   uint64_t oldest_stored_version() const;
   // Converts the state to the program's type, and migrates it to version().
-  absl::StatusOr<std::string> load(stored state, const entity_type& as) const;
+  absl::StatusOr<std::string> load(const stored& state, const entity_type& as) const;
   // Brings a state in this program's types from the version `from` to that of the table.
   absl::StatusOr<std::string> migrate(std::string state, uint64_t from,
                                       const entity_type& as) const;
@@ -72,17 +83,19 @@ class entity_table {
   // Where the leader's pass over the outdated states goes on, if one is under way. It is no part of
   // the replicated state.
   std::optional<std::string> migrates_from() const {
-    return is_retired_ && !states_.empty() ? "" : migrates_from_;
+    return is_retired_ && size_ != 0 ? migrates_from_.value_or("") : migrates_from_;
   }
   void begin_migration();
   // A new leader may begin a pass that this replica has seen completed.
   void continue_migration(const std::optional<std::string>& from) {
-    if (migrates_from_) migrates_from_ = from;
+    if (migrates_from_ || is_retired_) migrates_from_ = from;
   }
 
-  // Call it after `inspect` has loaded the table. Returns whether the table is well formed.
-  bool recount();
-  friend auto inspect(auto& f, entity_table& t) { return f(t.layouts_, t.states_, t.changes_); }
+  void save(codec::image& into) const;
+  // Precondition: it is empty.
+  absl::Status restore(value_stream& from);
+  // Adds the table as a map from each key to what `put` appends for its state.
+  void add_to(codec::image& into, std::function<void(const stored&, std::string&)> put) const;
 
  private:
   struct layout {
@@ -95,12 +108,17 @@ class entity_table {
     friend auto inspect(auto& f, layout& l) { return f(l.schema, l.version); }
   };
 
-  void count(const std::string& key, const std::string& value, int sign);
+  static stored unpack(std::string_view value);
+  void count(const std::string& key, std::string_view value, int sign);
+  void add_records(codec::image& into,
+                   std::function<void(std::string_view value, std::string&)> put) const;
 
+  record_store* records_;
   std::vector<layout> layouts_;
-  state_map states_;
+  // Each value is the number of a layout, that of its last change, and then the state.
+  std::unique_ptr<record_map> states_;
   change_index changes_;
-  size_t bytes_ = 0;
+  size_t size_ = 0, bytes_ = 0;
   run_counts runs_ = {};
   bool is_retired_ = false;  // it follows from the agreed types
   std::optional<std::string> migrates_from_;

@@ -23,24 +23,31 @@ caf::error check_since_version(const shard_draft& shard, const addressed_message
   return m.entry.since.value <= version ? caf::error() : too_early_error(m.entry.since, version);
 }
 
+// Whatever the handler has made of a failure of the disk or of its rows, that failure counts.
 bool run_guarded(const shard_draft& shard, const effect_limits& limits, const addressed_message& m,
                  const entity_handler& handler, handled_message& h) {
   machine_activity::on_handler(m.entry.id);
   machine_activity::on_key(m.to.key);
+  const auto& records = *shard.store().content().records;
+  std::optional<std::string> state;
+  entity_write w(shard, limits, m, state, h);
   try {
-    const auto state = shard.load(m.to);
-    if (!state.ok()) {
-      h.fail(cause::limit, make_error(raft_errc::invalid, std::string(state.status().message())));
+    auto loaded = shard.load(m.to);
+    if (!loaded.ok()) {
+      h.fail(cause::limit, make_error(raft_errc::invalid, std::string(loaded.status().message())));
       return true;
     }
-    entity_write w(shard, limits, m, *state, h);
-    return handler.run(m.entry.body, w);
+    state = *std::move(loaded);
+    if (!handler.run(m.entry.body, w)) return false;
   } catch (const std::bad_alloc&) {
     h.fail(cause::handler, error_of_exception());
     h.lacks_memory = true;
   } catch (...) {
-    h.fail(cause::handler, error_of_exception());
+    records.check();
+    if (!w.rows().failure()) h.fail(cause::handler, error_of_exception());
   }
+  records.check();
+  h.fail(w.rows().waits_for_members() ? cause::rollout : cause::limit, w.rows().failure());
   return true;
 }
 
@@ -49,19 +56,23 @@ bool run_guarded(const shard_draft& shard, const effect_limits& limits, const ad
 // No later handler could run on a state that cannot be loaded, not even to erase it.
 caf::error check_state(const entity_type& type, std::string_view state) {
   if (!type.is_loadable(state))
-    return make_error(raft_errc::invalid, "the state of the entity could not be loaded again");
+    return make_error(raft_errc::invalid,
+                      absl::StrCat(type.is_row() ? "the row" : "the state of the entity",
+                                   " could not be loaded again"));
   if (state.size() <= entity_limits::state_bytes) return {};
   const auto size = size_of_value(state, type.parsed);
   if (size <= entity_limits::state_bytes) return {};
-  return make_error(raft_errc::too_large,
-                    absl::StrCat("the state of an entity has at most ", entity_limits::state_bytes,
-                                 " bytes, not ", size));
+  return make_error(
+      raft_errc::too_large,
+      absl::StrCat(type.is_row() ? "a row" : "the state of an entity", " has at most ",
+                   entity_limits::state_bytes, " bytes, not ", size));
 }
 
 void handled_message::fail(cause by, caf::error why) {
   if (!why) return;
   outcome = {.entity = std::move(outcome.entity), .event = std::move(outcome.event)};
   cancelled_tasks.clear();
+  rows = {};
   result = error_result(why);
   error = std::move(why);
   failed_by = by;
@@ -281,7 +292,9 @@ void entity_write::finish(std::string state) {
   }
   outcome.cancelled.assign(cancelled_.begin(), cancelled_.end());
   const auto& type = shard_.program().at(self().type);
+  made_.rows = std::move(rows_.changes());
   const bool needs_no_storage = !state_ && state == type.new_state() &&
+                                made_.rows.records.empty() &&
                                 std::ranges::none_of(outcome.effects, &entity_effect::is_timer);
   if (needs_no_storage) return;
   outcome.state = {state_change::kind::whole, std::move(state)};

@@ -13,6 +13,7 @@
 #include "../../replicated/effects/timer_delay.h"
 #include "../program/outcome.h"
 #include "../program/shard_program.h"
+#include "row_write.h"
 
 namespace troupe::entity_detail {
 
@@ -59,9 +60,10 @@ struct handled_message {
   caf::error error = {};
   cause failed_by = cause::handler;
   bool lacks_memory = false;  // the handler's error is std::bad_alloc
+  row_changes rows = {};
 };
 
-// No error if the state is within the limits.
+// No error if the state or row is within the limits.
 caf::error check_state(const entity_type& type, std::string_view state);
 
 // Returns nullopt if this program cannot decode the message.
@@ -118,6 +120,8 @@ class entity_write {
   uint64_t type_version() const;
   // Whether the call or task with this id was made by an entity of this key that was erased.
   bool is_of_earlier_entity(uint64_t id) const;
+  // A read counts against a limit, so this is not const.
+  row_write& rows() const { return rows_; }
 
   // -- for the handler --
 
@@ -152,6 +156,7 @@ class entity_write {
   const addressed_message& message_;
   const std::optional<std::string>& state_;
   handled_message& made_;
+  mutable row_write rows_{shard_, message_.to};
   std::set<uint64_t> cancelled_;
   uint64_t held_calls_ = 0;
   bool erases_ = false;

@@ -1,23 +1,45 @@
 #include "actors/entities/replica/shard_draft.h"
 
+#include "actors/entities/replica/merged_scan.h"
+#include "actors/entities/replica/row_tables.h"
 #include "proto/check.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
 
 std::optional<entity_table::stored> shard_draft::find(const entity_id& entity) const {
-  if (last_found_.first != entity) last_found_ = {entity, look_up(entity)};
+  if (last_found_.first != entity) last_found_ = {entity, find_record(entity)};
   return last_found_.second;
 }
 
-std::optional<entity_table::stored> shard_draft::look_up(const entity_id& entity) const {
-  const auto* table = store_.table_of(entity.type);
+std::optional<entity_table::stored> shard_draft::state_in(const changed_entity& change,
+                                                          const entity_table& table) {
+  if (!change.state) return std::nullopt;
+  return entity_table::stored{table.newest_layout(), *change.state};
+}
+
+std::optional<entity_table::stored> shard_draft::find_record(const entity_id& record) const {
+  const auto* table = store_.table_of(record.type);
   if (table == nullptr) return std::nullopt;
-  const auto changed = changed_.find(entity);
-  if (changed == changed_.end()) return table->find(entity.key);
-  const auto& state = changed->second.state;
-  if (!state) return std::nullopt;
-  return entity_table::stored{table->newest_layout(), *state};
+  const auto changed = changed_.find(record);
+  return changed != changed_.end() ? state_in(changed->second, *table) : table->find(record.key);
+}
+
+void shard_draft::scan_records(type_hash table, const key_range& range,
+                               entity_table::visitor visit) const {
+  const auto* stored = store_.table_of(table);
+  if (stored == nullptr) return;
+  scan_merged(
+      changed_, table, range, [&](const changed_entity& c) { return state_in(c, *stored); },
+      [&](entity_table::visitor below) { stored->scan(range, below); }, visit);
+}
+
+// Each set that is put takes a number of its table's changes.
+uint64_t shard_draft::next_generation(type_hash rows) const {
+  const auto* sets = store_.table_of(table_of_sets(rows));
+  const auto in_draft = changed_sets_.find(rows);
+  return (sets != nullptr ? sets->changes().last() : 0) +
+         (in_draft != changed_sets_.end() ? in_draft->second : 0) + 1;
 }
 
 absl::StatusOr<std::optional<std::string>> shard_draft::load(const entity_id& entity) const {
@@ -76,6 +98,14 @@ void shard_draft::add(const entity_outcome& o) {
   for (const auto id : o.cancelled) ended_timers_.emplace(id, o.entity);
   if (o.erases()) changed_[o.entity] = {std::nullopt, last_id_};
   if (o.state.how == state_change::kind::whole) changed_[o.entity].state = o.state.bytes;
+}
+
+void shard_draft::add(const row_step& step) {
+  last_found_ = {};
+  const bool erases = step.state.how == state_change::kind::erased;
+  changed_[step.record].state = erases ? std::nullopt : std::optional(step.state.bytes);
+  if (const auto rows = table_of_sets(step.record.type); !erases && store_.is_table_of_rows(rows))
+    ++changed_sets_[rows];
 }
 
 }  // namespace troupe::entity_detail

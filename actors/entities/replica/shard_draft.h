@@ -33,6 +33,11 @@ class shard_draft final : public effect_limits {
   std::optional<entity_table::stored> find(const entity_id& entity) const;
   // As entity_table::load; nullopt if the key is not stored.
   absl::StatusOr<std::optional<std::string>> load(const entity_id& entity) const;
+  // These are for the records of row_tables.h. The range has an end.
+  std::optional<entity_table::stored> find_record(const entity_id& record) const;
+  void scan_records(type_hash table, const key_range& range, entity_table::visitor visit) const;
+  // For a new set of rows of this type. No earlier set has had it.
+  uint64_t next_generation(type_hash rows) const;
   // `id` is the one that the entity has got.
   bool has_timer(const entity_id& owner, uint64_t id) const;
   // As in erasure_table.
@@ -53,6 +58,7 @@ class shard_draft final : public effect_limits {
 
   // Its state is whole, and in the table's newest layout.
   void add(const entity_outcome& o);
+  void add(const row_step& step);
   void skip_ids(uint64_t up_to) { last_id_ = std::max(last_id_, up_to); }
 
  private:
@@ -61,12 +67,14 @@ class shard_draft final : public effect_limits {
     uint64_t erased_up_to = 0;  // its timers up to this id are gone
   };
 
-  std::optional<entity_table::stored> look_up(const entity_id& entity) const;
+  static std::optional<entity_table::stored> state_in(const changed_entity& change,
+                                                      const entity_table& table);
 
   const shard_store& store_;
   const machine::moment at_;
   uint64_t last_id_ = store_.asked().last_id();
   std::map<entity_id, changed_entity> changed_;
+  std::map<type_hash, uint64_t> changed_sets_;  // by the type of row: how often a set was put
   // A write looks its entity up several times.
   mutable std::pair<entity_id, std::optional<entity_table::stored>> last_found_;
   // By the ids that their entities have got.

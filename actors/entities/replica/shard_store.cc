@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/command_format.h"
+#include "actors/entities/replica/row_tables.h"
 #include "actors/entities/replica/state_patch.h"
 #include "proto/check.h"
 
@@ -30,20 +31,21 @@ const entity_table* shard_store::table_of(type_hash type) const {
 
 uint64_t shard_store::entity_count() const {
   uint64_t count = 0;
-  for (const auto& [type, table] : content_.tables) count += table.states().size();
+  for (const auto type : program_.type_ids())
+    if (const auto* table = table_of(type)) count += table->size();
   return count;
 }
 
 entity_keys shard_store::list(type_hash type, const list_entities& what) const {
   entity_keys page;
   if (table_of(type) == nullptr) return page;
-  const auto& [prefix, after, limit] = what;
-  const auto& all = table_of(type)->states();
-  for (auto e = after < prefix ? all.lower_bound(prefix) : all.upper_bound(after);
-       e != all.end() && e->first.starts_with(prefix) && !page.has_more; ++e) {
-    page.has_more = page.keys.size() == limit;
-    if (!page.has_more) page.keys.push_back(e->first);
-  }
+  const auto add = [&](std::string_view key, const entity_table::stored& /*state*/) {
+    if (!key.starts_with(what.prefix)) return false;
+    page.has_more = page.keys.size() == what.limit;
+    if (!page.has_more) page.keys.emplace_back(key);
+    return !page.has_more;
+  };
+  table_of(type)->scan({std::max(what.prefix, what.after + '\0')}, add);
   return page;
 }
 
@@ -65,14 +67,20 @@ std::string shard_store::error_of(const addressed_message& event) const {
   return found != content_.errors.end() ? found->second : "";
 }
 
-size_t shard_store::bytes() const {
+size_t shard_store::record_bytes() const {
+  size_t sum = 0;
+  for (const auto& [type, table] : content_.tables) sum += table.bytes();
+  return sum;
+}
+
+size_t shard_store::other_bytes() const {
   // Beyond what the agenda counts: its order by time, agenda_index and queue_usage.
   constexpr size_t timer_overhead = 256;
   const auto& timers = asked().timers();
   const auto& jobs = asked().jobs();
   size_t sum = timers.bytes() + jobs.bytes() + asked().calls().bytes() +
                (timers.all().size() + jobs.all().size()) * timer_overhead;
-  for (const auto& [type, table] : content_.tables) sum += table.bytes();
+  for (const auto& [type, table] : content_.tables) sum += table.changes().erased_bytes();
   return sum + content_.tasks.bytes() + content_.set_aside.bytes() + content_.erasures.bytes();
 }
 
@@ -82,9 +90,11 @@ std::optional<log_time> shard_store::last_progress(queue_id calls) const {
 }
 
 void shard_store::follow(const agreed_types& agreed) {
-  for (const auto& [name, version] : agreed.entity_versions)
-    content_.tables.try_emplace(id_of_name(name), "")
-        .first->second.agree(schema_of_entity(agreed.types.state, name), version);
+  for (const auto& [name, version] : agreed.entity_versions) {
+    content_.table_for(id_of_name(name), "")
+        .agree(schema_of_entity(agreed.types.state, name), version);
+    follow_rows(agreed, name, version);
+  }
   for (auto& [id, table] : content_.tables) {
     const auto* type = program_.find(id);
     if (type == nullptr) continue;
@@ -96,6 +106,30 @@ void shard_store::follow(const agreed_types& agreed) {
                   program_.description().types};
 }
 
+// Rows have the version of their owner. Of all the types of a shard only theirs have no handler.
+void shard_store::follow_rows(const agreed_types& agreed, const std::string& owner,
+                              uint64_t version) {
+  const auto prefix = owner + row_infix;
+  for (const auto& [id, type] : agreed.types.messages) {
+    if (!type.name.starts_with(prefix) || !type.result.empty()) continue;
+    content_.table_for(id, "").agree(type.schema, version);
+    for (const auto table : {table_of_sets(id), table_of_erased_sets()})
+      content_.table_for(table, "").agree("", 0);
+    content_.tables.at(table_of_sets(id)).set_retired(false);
+    row_owners_[id] = id_of_name(owner);
+  }
+  for (const auto& [id, name] : agreed.retired) {
+    if (!name.starts_with(prefix) || !content_.tables.contains(table_of_sets(id))) continue;
+    // A leader that was rolled back still uses the rows. Those of a retired type of entity go only
+    // with their owners, whose erasure a rollback may end.
+    const auto& own = program_.description().types;
+    const bool is_unused = own.find(id) == nullptr || own.retired.contains(id);
+    content_.tables.at(table_of_sets(id))
+        .set_retired(is_unused && program_.at(id_of_name(owner)).retired_listing == 0);
+    row_owners_[id] = id_of_name(owner);
+  }
+}
+
 void shard_store::begin_migrations() {
   for (auto& [type, table] : content_.tables) table.begin_migration();
 }
@@ -105,6 +139,7 @@ void shard_store::load(shard_content content) {
   usage_ = queue_usage(static_cast<int64_t>(entity_write::max_waiting_calls *
                                             entity_write::bytes_per_call / program_.shard_count()));
   progress_.clear();
+  row_owners_.clear();
   recent_changes_.reset(context_.at);
   const auto count_waiting = [this](const std::string& entry) {
     if (const auto m = program_.address(entry))
@@ -150,18 +185,22 @@ void shard_store::review_erasure(const entity_id& key) {
 }
 
 void shard_store::change_state(const entity_id& entity, const state_change& change) {
-  using kind = state_change::kind;
-  if (change.how == kind::none) return;
-  auto& table =
-      content_.tables.try_emplace(entity.type, program_.at(entity.type).schema).first->second;
+  if (change.how == state_change::kind::none) return;
+  auto& table = content_.table_for(entity.type, program_.at(entity.type).schema);
   recent_changes_.add(context_.at, topic_of_key(entity.key));
   if (table.changes().has_begun()) recent_changes_.add(context_.at, entity.type);
-  if (change.how == kind::erased) return table.erase(entity.key, asked().now());
-  if (change.how == kind::whole) return table.put(entity.key, change.bytes);
-  const auto before = table.find(entity.key);
+  change_record(table, entity.key, change);
+}
+
+void shard_store::change_record(entity_table& table, const std::string& key,
+                                const state_change& change) {
+  using kind = state_change::kind;
+  if (change.how == kind::erased) return table.erase(key, asked().now());
+  if (change.how == kind::whole) return table.put(key, change.bytes);
+  const auto before = table.find(key);
   const auto after = before ? apply_patch(before->bytes, change) : std::nullopt;
   if (!after) throw std::runtime_error("an outcome does not fit the state of its entity");
-  table.put(entity.key, *after);
+  table.put(key, *after);
 }
 
 // A timer that is repeated is entered in `pending` again, so that it can still be cancelled. A
@@ -332,6 +371,14 @@ void shard_store::apply(set_aside_step&& step) {
   } else {
     end_job(call.between.first, step.agenda_id);
   }
+}
+
+void shard_store::apply(const row_step& step) {
+  change_record(content_.tables.at(step.record.type), step.record.key, step.state);
+}
+
+void shard_store::apply(const purge_step& step) {
+  content_.tables.at(step.type).erase_range({step.from, step.before});
 }
 
 void shard_store::apply(const migration_step& step) {

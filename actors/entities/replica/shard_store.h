@@ -2,7 +2,9 @@
 // and decides nothing.
 #pragma once
 
+#include <functional>
 #include <map>
+#include <memory>
 #include <string>
 
 #include "actors/entities/replica/agenda_index.h"
@@ -23,10 +25,17 @@ inline const std::string& target_of(queue_id calls) { return group_of_shard(call
 
 // What snapshots have of a shard beside its agenda.
 struct shard_content {
+  explicit shard_content(std::unique_ptr<record_store> empty) : records(std::move(empty)) {}
+  // A new table gets `schema` for its computed states.
+  entity_table& table_for(type_hash type, const std::string& schema) {
+    return tables.try_emplace(type, *records, schema).first->second;
+  }
+
+  std::unique_ptr<record_store> records;  // of the tables
   agenda_index index;
-  std::map<type_hash, entity_table> tables;
-  cow_map<uint64_t, std::string> errors;  // of those in agenda_index::failing
-  uint64_t last_number = 0;               // of an outcome_entry
+  std::map<type_hash, entity_table> tables;  // of the entities, and those of row_tables.h
+  cow_map<uint64_t, std::string> errors;     // of those in agenda_index::failing
+  uint64_t last_number = 0;                  // of an outcome_entry
   uint64_t requests_up_to = 0;  // the end of the part of the log that has requests, if any
   task_table tasks;
   bool is_frozen = false;  // it takes no request that writes, and fires no timer or task
@@ -40,22 +49,20 @@ struct shard_identity {
   const shard_program& program;
   std::string group;  // empty: the shard takes all keys
   entity_metrics& metrics;
+  std::function<std::unique_ptr<record_store>()> make_store = make_memory_store;
 };
 
 class shard_store {
  public:
   // `asked` and `context` are those of the machine that owns the store.
   shard_store(const shard_identity& identity, agenda& asked, const log_context& context)
-      : program_(identity.program),
-        group_(identity.group),
-        metrics_(identity.metrics),
-        asked_(asked),
-        context_(context) {}
+      : identity_(identity), asked_(asked), context_(context), content_(identity.make_store()) {}
 
+  const shard_identity& identity() const { return identity_; }
   const shard_program& program() const { return program_; }
-  const std::string& group() const { return group_; }
+  const std::string& group() const { return identity_.group; }
   const agenda& asked() const { return asked_; }
-  entity_metrics& metrics() const { return metrics_; }
+  entity_metrics& metrics() const { return identity_.metrics; }
   uint64_t founding() const { return context_.founding; }
   shard_content& content() { return content_; }
   const shard_content& content() const { return content_; }
@@ -66,6 +73,9 @@ class shard_store {
   uint64_t own_version_of(type_hash type) const;
   // Null if the type has none yet.
   const entity_table* table_of(type_hash type) const;
+  // For each table of rows the type of their owners. The program may have dropped a retired one.
+  const std::map<type_hash, type_hash>& row_owners() const { return row_owners_; }
+  bool is_table_of_rows(type_hash table) const { return row_owners_.contains(table); }
   uint64_t entity_count() const;
   entity_keys list(type_hash type, const list_entities& what) const;
   queue_id queue_to(const entity_id& callee) const;
@@ -73,11 +83,13 @@ class shard_store {
   addressed_message pending(uint64_t agenda_id) const;
   // Of the last attempt of a timer or response; empty if it has not failed.
   std::string error_of(const addressed_message& event) const;
-  // What the entities, timers, calls and tasks take in memory, about.
-  size_t bytes() const;
+  // What the tables take in their record_store, and all else in memory, about.
+  size_t record_bytes() const;
+  size_t other_bytes() const;
 
   bool sets_calls_aside() const { return cluster_ >= cluster_version::set_aside_calls; }
   bool logs_attempts() const { return cluster_ >= cluster_version::task_attempts; }
+  bool logs_rows() const { return cluster_ >= cluster_version::entity_rows; }
   const change_ring& recent_changes() const { return recent_changes_; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.
@@ -101,10 +113,14 @@ class shard_store {
   void apply(const earlier_task_step& step) {
     content_.erasures.add_follow_up(step.owner, step.id);
   }
+  void apply(const row_step& step);
+  void apply(const purge_step& step);
   void apply(skipped_ids ids) { asked_.skip_ids(ids.up_to); }
   void apply(freeze_step step) { content_.is_frozen = step.is_on; }
 
  private:
+  void follow_rows(const agreed_types& agreed, const std::string& owner, uint64_t version);
+  void change_record(entity_table& table, const std::string& key, const state_change& change);
   void change_state(const entity_id& entity, const state_change& change);
   void end_event(const entity_id& entity, event_end event);
   std::string in_own_types(entity_effect& effect) const;
@@ -120,15 +136,15 @@ class shard_store {
   void review_erasure(const entity_id& key);
   void count_call(const std::string& entry, int sign);
 
-  const shard_program& program_;
-  const std::string group_;
-  entity_metrics& metrics_;
+  const shard_identity identity_;
+  const shard_program& program_ = identity_.program;
   agenda& asked_;
   const log_context& context_;
   shard_content content_;
   // The rest is derived.
   cluster_version cluster_ = cluster_version::none;
   translator from_agreed_;
+  std::map<type_hash, type_hash> row_owners_;
   queue_usage usage_{0};
   change_ring recent_changes_;
   std::map<queue_id, log_time> progress_;

@@ -10,8 +10,9 @@ namespace {
 // log gets a short patch.
 compat::inspect_error inspect_journal(auto& f, journal& j) {
   std::ranges::reverse(j.steps);
-  auto result = TROUPE_FIELDS(f, j.phase, j.last_event, j.steps, j.version, j.cancelled, j.schemas,
-                              j.inbox, j.parents, j.resume_timer, j.error, j.http_status);
+  auto result =
+      TROUPE_FIELDS(f, j.phase, j.last_event, j.steps, j.version, j.cancelled, j.schemas, j.inbox,
+                    j.parents, j.resume_timer, j.error, j.http_status, j.row_bytes);
   std::ranges::reverse(j.steps);
   return result;
 }

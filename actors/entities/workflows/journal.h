@@ -42,11 +42,12 @@ struct journal_step {
   uint64_t timed_out = 0;         // a `receive` ends only when the function waits for it
   journal_value value = {};
   std::string error = {};
+  bool has_answer_row = false;  // that has the bytes of `value` (journal_rows.h)
 
   bool has_timer() const { return what == kind::sleep || what == kind::receive; }
   friend auto inspect(auto& f, journal_step& s) {
     return TROUPE_FIELDS(f, s.name, s.what, s.request_hash, s.target, s.effect, s.is_undo, s.begun,
-                         s.ended, s.timed_out, s.value, s.error);
+                         s.ended, s.timed_out, s.value, s.error, s.has_answer_row);
   }
 };
 
@@ -75,6 +76,7 @@ struct journal {
   uint64_t resume_timer = 0;
   std::string error;  // why it has failed or is stopped
   uint16_t http_status = 0;
+  uint64_t row_bytes = 0;  // of its earlier steps and large answers, which are in rows
 
   // Programs do not compile these again for each workflow.
   friend caf::error inspect(codec::reader& f, journal& j);

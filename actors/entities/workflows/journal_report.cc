@@ -5,7 +5,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/entities/replica/shard_draft.h"
 #include "actors/entities/workflows/replay.h"
 #include "actors/replicated/json/json.h"
 #include "actors/runtime/compat/errors.h"
@@ -51,12 +50,18 @@ std::string why_stopped(const shard_draft& draft, const entity_id& run) {
 }  // namespace
 
 // The journal is the first field, and the others have the program's types.
-absl::StatusOr<std::string> report_run(const entity_type& type, std::string_view state) {
+absl::StatusOr<std::string> report_run(const shard_draft& shard, const entity_id& run) try {
+  TROUPE_TRY_LET(const auto loaded, shard.load(run));
+  if (!loaded) return "null";
+  const std::string_view state = *loaded;
   journal j;
   static_cast<void>(codec::reader(state, codec::max_state_depth)(j));
-  auto typed = type.parsed.value();
+  auto typed = shard.program().at(run.type).parsed.value();
   typed.types.front().parts.erase(typed.types.front().parts.begin());
   TROUPE_TRY_LET(const auto members, codec::to_json(typed, state.substr(codec::encode(j).size())));
+  row_write rows(shard, run);
+  journal_rows all(j, rows);
+  for (size_t position = 0; position < j.steps.size(); ++position) all.answer_of(position);
   const auto add_step = [&](std::string* out, const auto& s) { *out += json_of_step(j, s); };
   const auto add_message = [&](std::string* out, const auto& m) {
     *out += json_of_value(j, m.value);
@@ -67,6 +72,8 @@ absl::StatusOr<std::string> report_run(const entity_type& type, std::string_view
       R"(,"is_cancelled":)", j.cancelled != 0 ? "true" : "false", R"(,"version":)", j.version,
       R"(,"steps":[)", absl::StrJoin(j.steps, ",", add_step), R"(],"inbox":[)",
       absl::StrJoin(j.inbox, ",", add_message), "],", members.substr(1));
+} catch (const row_write::refusal& e) {
+  return absl::FailedPreconditionError(e.what());
 }
 
 // Steps may have a key in their names, so only the first findings are named.
@@ -77,16 +84,18 @@ command_format::release_review review_runs(const shard_store& store) {
   for (const auto id : store.program().type_ids()) {
     const auto& type = store.program().at(id);
     if (!type.is_workflow || store.table_of(id) == nullptr) continue;
-    for (const auto& [key, stored] : store.table_of(id)->states()) {
-      const auto phase = phase_in(entity_table::unpack(stored).bytes);
+    store.table_of(id)->scan({}, [&](std::string_view stored_key, const auto& stored) {
+      const auto phase = phase_in(stored.bytes);
       auto& findings = phase == run_phase::open ? found.refusals : found.warnings;
       if ((phase != run_phase::open && phase != run_phase::stopped) ||
           findings.size() == max_findings)
-        continue;
+        return true;
+      const std::string key(stored_key);
       if (const auto why = why_stopped(draft, {id, key}); !why.empty())
         findings.push_back(absl::StrCat("with this program, at ", type.name, " '",
                                         codec::printable_name(key), "' ", why));
-    }
+      return true;
+    });
   }
   return found;
 }

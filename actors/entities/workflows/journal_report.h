@@ -2,16 +2,15 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "absl/status/statusor.h"
 #include "actors/command_format.h"
-#include "actors/entities/replica/shard_store.h"
+#include "actors/entities/replica/shard_draft.h"
 
 namespace troupe::entity_detail {
 
-// The state of a run as a JSON object, with its steps in a form that people can read.
-absl::StatusOr<std::string> report_run(const entity_type& type, std::string_view state);
+// The state of a run as JSON, with its steps in a form that people can read.
+absl::StatusOr<std::string> report_run(const shard_draft& shard, const entity_id& run);
 
 // Replays each run that is under way, and changes nothing. It refuses a function that would stop a
 // run, and warns of one that leaves a run stopped.

@@ -248,9 +248,10 @@ std::optional<std::string> replay::await(size_t position, const codec::descripti
   if (await_failure(position)) throw step_failed(step.name, step.error);
   if (step.ended == step.timed_out) return std::nullopt;
   const auto& written = journal_.schemas.at(step.value.schema);
-  if (written == type.schema) return step.value.bytes;
+  const auto& bytes = rows_.answer_of(position);
+  if (written == type.schema) return bytes;
   const auto how = codec::conversion::between(written, type.schema, "its answer");
-  auto own = how.ok() ? (*how)(step.value.bytes) : how.status();
+  auto own = how.ok() ? (*how)(bytes) : how.status();
   if (own.ok()) return *std::move(own);
   stop(absl::StrCat("the step ", quoted_name(step.name), " cannot read ", own.status().message()));
 }

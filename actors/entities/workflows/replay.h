@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "../replica/entity_write.h"
-#include "journal.h"
+#include "journal_rows.h"
 #include "workflow_messages.h"
 
 namespace troupe::entity_detail {
@@ -39,8 +39,9 @@ class replay {
   // It is no std::exception. A function that catches it anyway gets it again at each step.
   struct suspension {};
 
-  // Both must outlive it.
-  replay(journal& of, entity_write& write) : journal_(of), write_(write) {}
+  // All must outlive it.
+  replay(journal& of, journal_rows& rows, entity_write& write)
+      : journal_(of), rows_(rows), write_(write) {}
 
   // -- for the function --
 
@@ -86,6 +87,7 @@ class replay {
   uint64_t end_of(const journal_step& step);
 
   journal& journal_;
+  journal_rows& rows_;
   entity_write& write_;
   size_t reached_ = 0;                                 // steps
   std::vector<std::pair<step_request, size_t>> undo_;  // each with the number of steps before it

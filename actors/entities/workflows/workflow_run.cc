@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/command_format.h"
 #include "actors/entities/replica/agenda_index.h"
 #include "actors/protocol/messages/http_error.h"
 #include "actors/runtime/compat/errors.h"
@@ -52,7 +53,7 @@ caf::error workflow_run::check_is_under_way() const {
 caf::error workflow_run::on_cancel(const cancel_workflow& m) {
   if (journal_.phase == run_phase::cancelled) return {};
   if (auto why = check_is_under_way()) return why;
-  if (m.abandon && journal_.phase != run_phase::stopped && has_room_for(0))
+  if (m.abandon && journal_.phase != run_phase::stopped && !is_full())
     return http_error(409, "only a run that is stopped or full can be abandoned");
   if (journal_.cancelled == 0) {
     journal_.cancelled = ++journal_.last_event;
@@ -87,9 +88,16 @@ journal_step* workflow_run::open_step(uint64_t effect) {
   return step != journal_.steps.end() && step->ended == 0 ? &*step : nullptr;
 }
 
-bool workflow_run::has_room_for(size_t bytes) const {
+bool workflow_run::has_room_for(size_t answer) const {
+  if (answer > journal_rows::max_answer_in_step)
+    return answer <= journal_rows::max_answer_bytes &&
+           journal_.row_bytes + answer <= journal_rows::full_bytes;
   const auto& stored = write_.state();
-  return (stored ? stored->size() : 0) + bytes <= full_run_bytes;
+  return (stored ? stored->size() : 0) + answer <= full_state_bytes;
+}
+
+bool workflow_run::is_full() const {
+  return !has_room_for(0) || journal_.row_bytes > journal_rows::full_bytes;
 }
 
 void workflow_run::end_step(journal_step& step, const step_answer& answer) {
@@ -104,15 +112,16 @@ void workflow_run::end_step(journal_step& step, const step_answer& answer) {
 }
 
 // The response of a child only says that it has started.
-void workflow_run::on_answer(const step_answer& answer) {
+caf::error workflow_run::on_answer(const step_answer& answer) {
   auto* step = open_step(answer.effect);
-  if (step == nullptr || (step->what == journal_step::kind::child && answer.value)) return;
+  if (step == nullptr || (step->what == journal_step::kind::child && answer.value)) return {};
   end_step(*step, answer);
   if (journal_.is_under_way()) advance();
+  return {};
 }
 
 // A step that starts the same key with another input gets an error as its response instead.
-void workflow_run::on_child_ended(const run_ended& m) {
+caf::error workflow_run::on_child_ended(const run_ended& m) {
   const entity_id child{write_.sender_type(), write_.sender()};
   const step_answer answer{0, &m.schema, m.error.empty() ? std::optional(m.result) : std::nullopt,
                            m.error};
@@ -123,6 +132,7 @@ void workflow_run::on_child_ended(const run_ended& m) {
     if (step.request_hash == input) end_step(step, answer);
   }
   if (input && journal_.is_under_way()) advance();
+  return {};
 }
 
 caf::error workflow_run::on_timer(const workflow_timer& m) {
@@ -144,7 +154,7 @@ void workflow_run::advance() {
   cancel_resume_timer();
   journal_.phase = run_phase::open;
   journal_.error.clear();
-  replay pass(journal_, write_);
+  replay pass(journal_, rows_, write_);
   auto failed = call_and_undo(pass);
   if (const auto difference = pass.difference(); !difference.empty()) {
     journal_.phase = run_phase::stopped;
@@ -178,10 +188,13 @@ std::optional<workflow_run::failure> workflow_run::call_and_undo(replay& pass) {
   return failed;
 }
 
-// A lack of memory is no verdict of the function, so it fails the write, which is repeated.
+// A lack of memory and a failure of the disk are no verdict of the function, so they fail the
+// write, which is repeated.
 workflow_run::failure workflow_run::failure_of_exception() try {
   throw;
 } catch (const std::bad_alloc&) {
+  throw;
+} catch (const machine_storage_failure&) {
   throw;
 } catch (const workflow_cancelled& e) {
   return {run_phase::cancelled, e.what(), 410};
@@ -210,7 +223,7 @@ void workflow_run::cancel_timers() {
 void workflow_run::restart(const replay& pass) {
   typed_.keep_ending();
   cancel_timers();
-  journal_.steps.clear();
+  rows_.clear_steps();
   journal_.version = write_.type_version();
   if (pass.has_thrown_cancellation()) journal_.cancelled = 0;
   journal_.resume_timer = set_timer(write_, workflow_timer::purpose::resume, {});

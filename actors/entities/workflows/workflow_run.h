@@ -36,18 +36,21 @@ caf::error error_of_run(const journal& j);
 class workflow_run {
  public:
   static constexpr size_t max_inbox_bytes = 32 << 10;
-  // A larger run takes no answer, so that it keeps room for the steps that undo it.
-  static constexpr size_t full_run_bytes = entity_limits::state_bytes * 3 / 4;
+  // A larger state takes no answer, so that it keeps room for the steps that undo the run.
+  static constexpr size_t full_state_bytes = entity_limits::state_bytes * 3 / 4;
 
   // All must outlive it.
   workflow_run(journal& of, entity_write& write, typed_run& typed)
-      : journal_(of), write_(write), typed_(typed) {}
+      : journal_(of), write_(write), typed_(typed), rows_(of, write.rows()) {}
+  // Call it after one of the following has succeeded.
+  void save() { rows_.save(); }
 
   caf::error on_start(bool has_same_input);
   caf::error on_cancel(const cancel_workflow& m);
   caf::error on_message(type_hash type, const std::string& schema, std::string bytes);
-  void on_answer(const step_answer& answer);
-  void on_child_ended(const run_ended& m);
+  // These two never fail.
+  caf::error on_answer(const step_answer& answer);
+  caf::error on_child_ended(const run_ended& m);
   // Fails while the run is stopped, so that operators see it, and Troupe tries again.
   caf::error on_timer(const workflow_timer& m);
 
@@ -61,7 +64,8 @@ class workflow_run {
   static failure failure_of_exception();
   caf::error check_is_under_way() const;
   journal_step* open_step(uint64_t effect);
-  bool has_room_for(size_t bytes) const;
+  bool has_room_for(size_t answer) const;
+  bool is_full() const;
   void end_step(journal_step& step, const step_answer& answer);
   void advance();
   std::optional<failure> call_and_undo(replay& pass);
@@ -74,6 +78,7 @@ class workflow_run {
   journal& journal_;
   entity_write& write_;
   typed_run& typed_;
+  journal_rows rows_;
 };
 
 }  // namespace troupe::entity_detail

@@ -197,12 +197,26 @@ TEST_F(workflows_test, no_task_begins_after_the_step_that_undoes_it) {
 
 TEST_F(workflows_test, an_answer_that_has_no_room_fails_its_step) {
   const auto function = [](flow& w, int64_t n) {
-    if (n != 0) return std::string(70'000, 'x');
-    w.start("first", "1", script{1}).get();
-    return w.start("second", "2", script{1}).get();
+    if (n != 0) return std::string(100'000, 'x');
+    for (int i = 1;; ++i) w.start(std::to_string(i), std::to_string(i), script{1}).get();
   };
   EXPECT_THAT(start(function),
-              HasSubstr("'second' has failed: it was handled, but the run has no room"));
+              HasSubstr("'84' has failed: it was handled, but the run has no room"));
+}
+
+TEST_F(workflows_test, a_thousand_parallel_steps_have_answers_of_a_kilobyte_in_each_round) {
+  const auto function = [](flow& w, int64_t n) -> std::string {
+    if (n >= 1000) return std::string(1000, ' ') + std::to_string(n);
+    std::vector<troupe::step<std::string>> steps;
+    for (int64_t i = 1000 * (n + 1); steps.size() < 1000; ++i)
+      steps.push_back(w.start("part", std::string(100, '-') + std::to_string(i), script{i}));
+    int64_t sum = 0;
+    for (const auto& answer : w.all_of(steps)) sum += std::stoi(answer);
+    if (n == 0) w.restart({1});
+    return std::to_string(sum);
+  };
+  start(function);
+  EXPECT_EQ(after(1s), "2499500");
 }
 
 TEST_F(workflows_test, a_function_that_catches_its_cancellation_goes_on) {

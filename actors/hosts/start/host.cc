@@ -1,4 +1,5 @@
 // The usual start of a host of groups, durable and over TCP, and its life as a service.
+#include <algorithm>
 #include <optional>
 #include <thread>
 
@@ -34,6 +35,17 @@ absl::Status check_host_options(const member_options& options) {
   return absl::OkStatus();
 }
 
+// A replica that catches up fills its queues. With entities on disk, the default budget would
+// outweigh a small `entity_memory`.
+host_budgets budgets_of(const member_options& options) {
+  auto budgets = options.budgets;
+  const auto limit = options.node.entity_memory;
+  if (options.entity_store == entity_store_kind::disk && limit &&
+      budgets.memory == host_budgets().memory)
+    budgets.memory = std::min(budgets.memory, byte_count(limit.value / 4));
+  return budgets;
+}
+
 // The actors of the waiting room close the port a moment after its end.
 absl::Status publish_within(duration timeout, const auto&... arguments) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
@@ -55,6 +67,8 @@ absl::Status serve_api(const group_host& host, api_port& port) {
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             const member_options& options,
                                             std::vector<group_kind> kinds) {
+  for (const auto& kind : kinds)
+    if (kind.configure) TROUPE_TRY(kind.configure(options));
   if (!options.check_against.empty()) exit_with(check_host_program(system, options, kinds));
   const service::startup starting;
   TROUPE_TRY(prepare_start(system, options));
@@ -65,7 +79,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.address = place.address;
   o.cluster = std::move(place.cluster);
   o.kinds = std::move(kinds);
-  o.budgets = options.budgets;
+  o.budgets = budgets_of(options);
   o.balance_leaders = options.balance_leaders;
   o.disk_threads = options.disk_threads;
   o.skip_entries_by_group = options.skip_entries_by_group;

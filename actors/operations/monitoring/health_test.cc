@@ -71,6 +71,8 @@ TEST(health_test, a_node_is_not_ready_while_writes_are_refused) {
   EXPECT_EQ(hindrance_of(m), "") << "keys are evicted";
   m.usage.data = {byte_count(11), byte_count(10), /*full=*/true};
   EXPECT_THAT(hindrance_of(m), HasSubstr("its limit is 10"));
+  m.usage.data = {byte_count(9), byte_count(10), /*full=*/true};
+  EXPECT_THAT(hindrance_of(m), HasSubstr("the disk of the data is nearly full"));
 }
 
 TEST(health_test, a_stalled_node_is_first_unready_and_later_unhealthy) {

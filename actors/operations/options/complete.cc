@@ -114,6 +114,9 @@ absl::StatusOr<member_options> complete(option_values values, const is_given_fun
   const auto network = parse_network(values.network);
   if (!network) return wrong("network", "must be troupe, middleman or middleman-tls");
   m.network.kind = *network;
+  const auto store = keyword_in(values.entity_store);
+  if (store != "memory" && store != "disk") return wrong("entity_store", "must be memory or disk");
+  m.entity_store = store == "disk" ? entity_store_kind::disk : entity_store_kind::memory;
   const std::set<std::string> none = {"off", "none", "no", "false", ""};
   if (none.contains(keyword_in(m.http_address))) m.http_address.clear();
   if (!m.http_address.empty() && m.http_address == m.address && !m.address.ends_with(":0"))

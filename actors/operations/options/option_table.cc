@@ -161,7 +161,8 @@ std::vector<option> of_snapshots(node_config& config) {
   };
 }
 
-std::vector<option> of_hosts(member_options& m) {
+std::vector<option> of_hosts(option_values& v) {
+  auto& m = v.member;
   return {
       {"memory_budget", &m.budgets.memory,
        "memory for requests and entries in flight, divided among the groups that are awake", hosts},
@@ -182,6 +183,8 @@ std::vector<option> of_hosts(member_options& m) {
        "refuse writes that add to the entities when those of this host take so much memory; 0: a "
        "third of what the machine, cgroup and rlimit allow",
        hosts},
+      {"entity_store", &v.entity_store,
+       "memory, or disk: keep states and rows in RocksDB, with caches within entity-memory", hosts},
       {"disk_threads", &m.disk_threads, "threads for the files of all groups, from 1 to 256",
        hosts},
       {"group_metrics", &m.pages.group_metrics,
@@ -260,7 +263,7 @@ std::vector<section> option_table(option_values& values) {
           {"Timing", "guarantees.md#failover", of_timing(values)},
           {"Limits", "sizing.md", of_limits(m.node.limits)},
           {"Snapshots and the log", "sizing.md#disk", of_snapshots(m.node)},
-          {"Hosts of groups", "groups.md#what-the-groups-share", of_hosts(m)},
+          {"Hosts of groups", "groups.md#what-the-groups-share", of_hosts(values)},
           {"Stopping", "operating.md#run-until-sigterm", of_stop(m.node)},
           {"Upgrades", "upgrade.md#machine-versions", of_upgrades(values)},
           {"Monitoring and diagnosis", "monitoring.md", of_diagnosis(values)}};

@@ -22,6 +22,7 @@ struct option_values {
   std::string skip_entries = {};
   std::string otlp_endpoint = {}, otlp_authorization_file = {};
   std::string log_level = "info";
+  std::string entity_store = "memory";
 };
 
 struct section {

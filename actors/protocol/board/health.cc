@@ -32,10 +32,12 @@ std::string write_obstacle(const metrics& m, instant now, const core::timing& ti
   if (!m.state_lost.empty()) return "the node has no state: " + m.state_lost;
   if (!m.machine.halted.empty()) return "the state machine has halted: " + m.machine.halted;
   if (m.short_of_space || (m.disk_full && m.role == node_role::leader)) return no_space_for_writes;
-  if (m.usage.data && m.usage.data->full)
-    return absl::StrCat("writes are refused: the data has ", m.usage.data->size.value,
-                        " bytes, and its limit is ", m.usage.data->limit.value);
-  return "";
+  const auto data = m.usage.data.value_or(data_use());
+  if (!data.full) return "";
+  // Entities on disk are full below their limit, which is one of memory.
+  if (data.size < data.limit) return "writes are refused: the disk of the data is nearly full";
+  return absl::StrCat("writes are refused: the data has ", data.size.value,
+                      " bytes, and its limit is ", data.limit.value);
 }
 
 }  // namespace troupe

@@ -1,5 +1,6 @@
 #include "actors/cow_map.h"
 
+#include <iterator>
 #include <map>
 #include <random>
 #include <string>
@@ -40,6 +41,24 @@ TEST(cow_map_test, it_behaves_as_a_map_and_no_copy_sees_later_changes) {
     copies.emplace_back(map, model);
   }
   for (const auto& [copy, as_it_was] : copies) EXPECT_EQ(content_of(copy), as_it_was);
+}
+
+TEST(cow_map_test, last_below_finds_the_entry_before_any_key) {
+  std::mt19937 rng(1);  // NOLINT(bugprone-random-generator-seed): the same run each time
+  tested_map map;
+  model_map model;
+  EXPECT_EQ(map.last_below(0), map.end());
+  // After erasures, the entry may be several leaves before the place of the key.
+  for (const unsigned growth : {90, 0, 0, 0}) {
+    for (int i = 0; i < 15'000; ++i) ASSERT_NO_FATAL_FAILURE(change_both(rng, growth, map, model));
+    for (int key = -1; key <= 10'000; ++key) {
+      const auto found = map.last_below(key);
+      const auto above = model.lower_bound(key);
+      ASSERT_EQ(found == map.end() ? -1 : found->first,
+                above == model.begin() ? -1 : std::prev(above)->first)
+          << key;
+    }
+  }
 }
 
 TEST(cow_map_test, a_key_may_be_a_bool) {

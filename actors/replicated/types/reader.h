@@ -56,6 +56,7 @@ class reader : public object_style<reader, true> {
   // Why get_all failed (null if it did not), and in which field of the outermost struct.
   const char* failure() const { return failure_; }
   size_t failed_field() const { return field_; }
+  std::string_view unread() const { return rest_; }
 
  private:
   bool ok() const { return failure_ == nullptr; }

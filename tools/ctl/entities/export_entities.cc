@@ -1,6 +1,9 @@
 #include <algorithm>
 
+#include "absl/container/flat_hash_set.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "actors/entities/program/shard_requests.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/common/progress.h"
@@ -30,7 +33,37 @@ absl::Status print_lines(const std::string& lines) {
   return absl::OkStatus();
 }
 
-// Returns the number of entities.
+bool counts_rows(const shard_summaries& all) {
+  for (const auto& summary : all)
+    for (const auto& [type, n] : summary.counts)
+      if (absl::StrContains(type, entity_detail::row_infix)) return true;
+  return false;
+}
+
+// A shard gives its rows after its entities. Without a freeze it may give rows of an entity that
+// was created in between, which no import would take.
+class orphan_filter {
+ public:
+  std::string operator()(const std::string& lines) {
+    std::string kept;
+    for (const absl::string_view line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
+      // Both kinds of line begin with the type and the key, in which each quote is escaped.
+      const auto end = std::min(line.find(R"(,"state":)"), line.find(R"(,"row_type":)"));
+      const auto owner = codec::hash_of({line.data(), std::min(end, line.size())});
+      const auto rest = absl::ClippedSubstr(line, end);
+      if (absl::StartsWith(rest, R"(,"state":)") && !absl::StartsWith(rest, R"(,"state":null)"))
+        stored_.insert(owner);
+      if (!absl::StartsWith(rest, R"(,"row_type":)") || stored_.contains(owner))
+        absl::StrAppend(&kept, line, "\n");
+    }
+    return kept;
+  }
+
+ private:
+  absl::flat_hash_set<uint64_t> stored_;
+};
+
+// Returns the number of lines.
 absl::StatusOr<uint64_t> export_to(shard_set& shards, const shard_summaries& all,
                                    const line_sink& sink) {
   uint64_t expected = 0, count = 0, bytes = 0;
@@ -40,12 +73,17 @@ absl::StatusOr<uint64_t> export_to(shard_set& shards, const shard_summaries& all
   const auto pass_on = [&](const std::string& lines) {
     count += std::ranges::count(lines, '\n');
     bytes += lines.size();
-    shown.show(bytes, bytes / count * expected);
+    shown.show(bytes, bytes / std::max<uint64_t>(count, 1) * expected);
     return sink(lines);
   };
-  for (size_t shard = 0; shard < all.size(); ++shard)
+  const bool filters = counts_rows(all);
+  for (size_t shard = 0; shard < all.size(); ++shard) {
+    orphan_filter without_orphans;
     for (const auto& [type, n] : all[shard].counts)
-      TROUPE_TRY(read_pages(shards, shard, {type}, pass_on));
+      TROUPE_TRY(read_pages(shards, shard, {type}, [&](const std::string& lines) {
+        return pass_on(filters ? without_orphans(lines) : lines);
+      }));
+  }
   return count;
 }
 
@@ -97,7 +135,8 @@ command_result export_entities(const std::string& file, shard_set& shards, const
   const auto why = after.ok() ? why_inexact(before, *after) : std::string(after.status().message());
   if (!prints)
     print_result(chosen, {{"entities", count}, {"exact", why.empty()}},
-                 absl::StrCat("entities exported: ", count, "\n"));
+                 absl::StrCat(counts_rows(before) ? "entities and rows" : "entities",
+                              " exported: ", count, "\n"));
   return why.empty() ? done : say(degraded, "the export is no exact copy: " + why);
 }
 

@@ -64,62 +64,81 @@ class import_pass {
   // Its `differing` has the numbers of lines in the file.
   const import_result& counts() const { return counts_; }
   bool has_effects() const { return has_effects_; }
+  bool has_rows() const { return has_rows_; }
 
  private:
+  struct parsed_line {
+    std::string text;
+    uint64_t number = 0;
+    std::string key = {};
+    uint64_t entity = 0;  // a hash of the type and the key
+    bool is_row = false;
+  };
   struct batch {
-    std::vector<std::string> lines;
-    std::vector<uint64_t> numbers;
+    std::vector<parsed_line> lines;
     size_t bytes = 0;
   };
 
   // The shard finds all other mistakes.
-  absl::StatusOr<std::string> key_in(const std::string& line) {
+  absl::Status parse(parsed_line& line) {
     TROUPE_TRY_LET(const nlohmann::json object,
-                   codec::parse_json(line, {codec::max_state_depth, max_entity_line_bytes}));
+                   codec::parse_json(line.text, {codec::max_state_depth, max_entity_line_bytes}));
     for (const auto* name : {"timers", "tasks"})
       has_effects_ |= object.contains(name) && !object[name].empty();
     const auto key =
         object.contains("key") ? codec::from_parsed_json(text_, object["key"]).value_or("") : "";
     auto found = codec::decode<std::string>(key);
     if (!found) return absl::InvalidArgumentError("expected one object, with a string as its key");
-    if (object.contains("type") && !is_new(key, object["type"]))
-      return absl::InvalidArgumentError("an earlier line has this type and key");
+    line.key = *std::move(found);
+    line.is_row = object.contains("row_type");
+    has_rows_ |= line.is_row;
+    if (object.contains("type") && object["type"].is_string()) {
+      line.entity = codec::hash_of(key + object["type"].get<std::string>());
+      if (line.is_row && !seen_.contains(line.entity))
+        return absl::InvalidArgumentError("a row needs an earlier line with its type and key");
+      if (!line.is_row && !seen_.insert(line.entity).second)
+        return absl::InvalidArgumentError("an earlier line has this type and key");
+    }
     if (object.contains("tasks"))
       for (const auto& task : object["tasks"])
-        if (task.contains("task_id") && !is_new("", task["task_id"]))
+        if (task.contains("task_id") && task["task_id"].is_string() &&
+            !seen_.insert(codec::hash_of(task["task_id"].get<std::string>())).second)
           return absl::InvalidArgumentError("an earlier task has this task_id");
-    return *std::move(found);
+    return absl::OkStatus();
   }
 
-  bool is_new(const std::string& key, const nlohmann::json& name) {
-    return !name.is_string() || seen_.insert(codec::hash_of(key + name.get<std::string>())).second;
-  }
-
-  absl::Status add(uint64_t number, std::string line) {
+  absl::Status add(uint64_t number, std::string text) {
     constexpr size_t full_batch = 64 << 10;
-    const auto key = key_in(line);
-    if (!key.ok()) return error_in_line(number, key.status().message());
-    const auto shard = shards_.shard_of(*key);
+    parsed_line line{std::move(text), number};
+    if (const auto parsed = parse(line); !parsed.ok())
+      return error_in_line(number, parsed.message());
+    const auto shard = shards_.shard_of(line.key);
     auto& b = batches_[shard];
-    b.bytes += line.size();
+    b.bytes += line.text.size();
     b.lines.push_back(std::move(line));
-    b.numbers.push_back(number);
     return b.bytes >= full_batch ? send(shard) : absl::OkStatus();
   }
 
+  // An entity that differs from its line is another one, and gets none of the file's rows.
   absl::Status send(size_t shard) {
-    const auto b = std::exchange(batches_[shard], {});
-    for (ptrdiff_t sent = 0; sent < std::ssize(b.lines);) {
-      const std::vector rest(b.lines.begin() + sent, b.lines.end());
+    for (auto rest = std::exchange(batches_[shard], {}).lines;;) {
+      std::erase_if(rest,
+                    [this](const auto& l) { return l.is_row && differing_.contains(l.entity); });
+      if (rest.empty()) return absl::OkStatus();
+      std::vector<std::string> texts(rest.size());
+      std::ranges::transform(rest, texts.begin(), &parsed_line::text);
       TROUPE_TRY_LET(const auto result,
-                     shards_.ask<import_result>(shard, {request_, codec::encode(rest)}));
-      for (const auto at : result.differing) counts_.differing.push_back(b.numbers.at(sent + at));
-      sent += static_cast<ptrdiff_t>(result.taken);
-      if (!result.error.empty()) return error_in_line(b.numbers.at(sent), result.error);
+                     shards_.ask<import_result>(shard, {request_, codec::encode(texts)}));
+      for (const auto at : result.differing) {
+        counts_.differing.push_back(rest.at(at).number);
+        if (!rest.at(at).is_row) differing_.insert(rest.at(at).entity);
+      }
+      if (!result.error.empty()) return error_in_line(rest.at(result.taken).number, result.error);
       counts_.taken += result.taken;
       counts_.existing += result.existing;
+      const auto taken = std::min<uint64_t>(result.taken, rest.size());
+      rest.erase(rest.begin(), rest.begin() + static_cast<ptrdiff_t>(taken));
     }
-    return absl::OkStatus();
   }
 
   shard_set& shards_;
@@ -127,13 +146,15 @@ class import_pass {
   const codec::schema text_{{{codec::schema::kind::text}}};
   std::vector<batch> batches_;
   import_result counts_;
-  absl::flat_hash_set<uint64_t> seen_;  // hashes of the entities and of the ids of tasks
-  bool has_effects_ = false;
+  absl::flat_hash_set<uint64_t> seen_;       // hashes of the entities and of the ids of tasks
+  absl::flat_hash_set<uint64_t> differing_;  // as parsed_line::entity
+  bool has_effects_ = false, has_rows_ = false;
 };
 
 }  // namespace
 
-// A timer or task could create an entity that is still to come, so those wait for the end.
+// A timer or task could create an entity that is still to come, and a write could find one
+// without its rows. So those wait for the end.
 command_result import_entities(const std::string& file, shard_set& shards, const choices& chosen) {
   TROUPE_TRY_LET(const auto before, shards.summaries());
   import_pass check(shards, entity_detail::for_shard(entity_detail::shard_request::check_import)),
@@ -141,12 +162,15 @@ command_result import_entities(const std::string& file, shard_set& shards, const
   if (const auto checked = check.run(file, "checks"); !checked.ok())
     return say(refused, absl::StrCat(file, ": ", checked.message(), "; nothing was written"));
   const bool was_frozen = std::ranges::any_of(before, &entity_detail::shard_summary::is_frozen);
-  const bool freezes = check.has_effects() && !was_frozen;
+  const bool needs_freeze = check.has_effects() || check.has_rows();
+  const bool freezes = needs_freeze && !was_frozen;
   if (freezes && std::ranges::any_of(before, [](const auto& s) { return s.changes != 0; }))
     return say(refused,
-               "the cluster is in use, and may have run the file's timers and tasks already; to "
-               "import them anyway, run `entities freeze` first");
-  auto written = check.has_effects() ? shards.set_frozen(true) : absl::OkStatus();
+               absl::StrCat("the cluster is in use, and may have ",
+                            check.has_effects() ? "run the file's timers and tasks"
+                                                : "erased the file's rows",
+                            " already; to import them anyway, run `entities freeze` first"));
+  auto written = needs_freeze ? shards.set_frozen(true) : absl::OkStatus();
   if (written.ok()) written = write.run(file, "imports");
   if (was_frozen || (freezes && !written.ok()))
     say(done, "the entities stay frozen until `entities thaw`");
@@ -159,7 +183,8 @@ command_result import_entities(const std::string& file, shard_set& shards, const
   print_result(
       chosen,
       {{"imported", lines - existing}, {"existing", existing}, {"differing_lines", differing}},
-      absl::StrCat("entities imported: ", lines - existing, "; there already: ", existing, "\n"));
+      absl::StrCat(check.has_rows() ? "entities and rows" : "entities",
+                   " imported: ", lines - existing, "; there already: ", existing, "\n"));
   if (differing.empty()) return done;
   return say(degraded,
              absl::StrCat("existing entities that differ from their lines: ", differing.size(),

@@ -90,8 +90,12 @@ absl::Status begin_restore(storage::env& files, const std::string& dir) {
   }
   TROUPE_TRY_LET(const auto names, files.list(dir));
   TROUPE_TRY_LET(const auto dirs, files.list_dirs(dir));
-  const auto counts = [](const auto& name) { return name != "lost+found" && name[0] != '.'; };
-  if (!names.empty() || std::ranges::any_of(dirs, counts))
+  // The place of the entities' databases may be a link or a mount point, and is only a cache.
+  const auto is_data = [](const auto& name) { return name != "entity-store"; };
+  const auto counts = [&](const auto& name) {
+    return is_data(name) && name != "lost+found" && name[0] != '.';
+  };
+  if (std::ranges::any_of(names, is_data) || std::ranges::any_of(dirs, counts))
     return absl::FailedPreconditionError(dir + ": it is not empty");
   const auto marker = absl::StrCat(dir, "/", storage::restoring_marker);
   TROUPE_TRY(files.open(marker, storage::open_mode::create).status());

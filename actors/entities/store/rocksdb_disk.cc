@@ -1,0 +1,198 @@
+#include "actors/entities/store/rocksdb_disk.h"
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <thread>
+#include <utility>
+
+#include <rocksdb/cache.h>
+#include <rocksdb/db.h>
+#include <rocksdb/filter_policy.h>
+#include <rocksdb/sst_partitioner.h>
+#include <rocksdb/table.h>
+#include <rocksdb/utilities/table_properties_collectors.h>
+#include <rocksdb/write_batch.h>
+
+#include "absl/strings/str_cat.h"
+#include "actors/entities_on_disk.h"
+#include "storage/rocksdb/rocksdb_open.h"
+#include "storage/try.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+absl::Status status_of_rocksdb(const rocksdb::Status& s) {
+  return s.ok() ? absl::OkStatus() : absl::InternalError(s.ToString());
+}
+
+class rocksdb_cursor final : public record_database::cursor {
+ public:
+  rocksdb_cursor(rocksdb::DB& db, key_range range, bool fills_cache) : range_(std::move(range)) {
+    rocksdb::ReadOptions o;
+    o.iterate_lower_bound = &from_;
+    o.iterate_upper_bound = &before_;
+    o.fill_cache = fills_cache;
+    at_.reset(db.NewIterator(o));
+  }
+
+  absl::StatusOr<std::optional<record_database::record>> next() override {
+    const bool is_first = !std::exchange(has_begun_, true);
+    if (is_first && range_.is_backward)
+      at_->SeekToLast();
+    else if (is_first)
+      at_->SeekToFirst();
+    else if (range_.is_backward)
+      at_->Prev();
+    else
+      at_->Next();
+    TROUPE_TRY(status_of_rocksdb(at_->status()));
+    if (!at_->Valid()) return std::nullopt;
+    return record_database::record{at_->key().ToStringView(), at_->value().ToStringView()};
+  }
+
+ private:
+  const key_range range_;
+  const rocksdb::Slice from_{range_.from}, before_{range_.before};
+  std::unique_ptr<rocksdb::Iterator> at_;
+  bool has_begun_ = false;
+};
+
+class rocksdb_database final : public record_database {
+ public:
+  explicit rocksdb_database(std::string dir) : dir_(std::move(dir)) {}
+  ~rocksdb_database() override {
+    db_ = nullptr;
+    std::error_code ignored;  // the next start removes what is left
+    std::filesystem::remove_all(dir_, ignored);
+  }
+
+  absl::Status open(const rocksdb::Options& o) {
+    return status_of_rocksdb(storage::open_rocksdb_database(o, dir_, db_));
+  }
+
+  absl::StatusOr<std::string> get(std::string_view key) override {
+    std::string value;
+    const auto found = db_->Get({}, key, &value);
+    if (!found.IsNotFound()) TROUPE_TRY(status_of_rocksdb(found));
+    return value;
+  }
+
+  // A write buffer takes a whole batch, however far that exceeds its size.
+  absl::Status write(std::span<const record> changes) override {
+    constexpr size_t full_batch = 64 << 10;
+    rocksdb::WriteOptions o;
+    o.disableWAL = true;
+    for (auto next = changes.begin(); next != changes.end();) {
+      rocksdb::WriteBatch batch;
+      for (; next != changes.end() && batch.GetDataSize() < full_batch; ++next)
+        TROUPE_TRY(status_of_rocksdb(next->value.empty() ? batch.Delete(next->key)
+                                                         : batch.Put(next->key, next->value)));
+      TROUPE_TRY(status_of_rocksdb(db_->Write(o, &batch)));
+    }
+    return absl::OkStatus();
+  }
+
+  std::unique_ptr<cursor> open_cursor(const key_range& range, bool fills_cache) override {
+    return std::make_unique<rocksdb_cursor>(*db_, range, fills_cache);
+  }
+
+ private:
+  const std::string dir_;
+  std::unique_ptr<rocksdb::DB> db_;
+};
+
+// Half of the memory is the block cache, and half is two write buffers for each shard.
+class rocksdb_disk final : public record_disk {
+ public:
+  rocksdb_disk(std::string dir, size_t shards) : dir_(std::move(dir)), shards_(shards) {}
+
+  absl::StatusOr<std::unique_ptr<record_database>> create(const std::string& group) override {
+    std::error_code ignored;  // mkdtemp then fails too
+    std::filesystem::create_directory(dir_, ignored);
+    auto path = absl::StrCat(dir_, "/", group, ".XXXXXX");
+    if (::mkdtemp(path.data()) == nullptr) return absl::ErrnoToStatus(errno, dir_);
+    auto made = std::make_unique<rocksdb_database>(std::move(path));
+    TROUPE_TRY(made->open(options()));
+    return made;
+  }
+
+  void set_memory(uint64_t bytes) override {
+    cache_->SetCapacity(bytes / 2);
+    write_buffer_bytes_ = std::clamp<uint64_t>(bytes / 4 / shards_, 64 << 10, 16 << 20);
+  }
+
+  uint64_t free_bytes() override {
+    std::error_code why;
+    const auto space = std::filesystem::space(dir_, why);
+    return why ? UINT64_MAX : space.available;
+  }
+
+ private:
+  // Indexes and filters grow with the data, so they are in the cache too, in small parts.
+  rocksdb::BlockBasedTableOptions table_options() const {
+    rocksdb::BlockBasedTableOptions t;
+    t.block_cache = cache_;
+    t.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
+    t.cache_index_and_filter_blocks = true;
+    t.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+    t.partition_filters = true;
+    t.pin_l0_filter_and_index_blocks_in_cache = true;
+    t.checksum = rocksdb::kXXH3;
+    return t;
+  }
+
+  rocksdb::Options options() const {
+    rocksdb::Options o;
+    o.create_if_missing = o.error_if_exists = true;
+    o.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table_options()));
+    o.compression = rocksdb::kNoCompression;
+    o.write_buffer_size = write_buffer_bytes_;
+    o.max_write_buffer_number = 2;
+    o.memtable_whole_key_filtering = true;
+    o.memtable_prefix_bloom_size_ratio = 0.02;
+    o.level_compaction_dynamic_level_bytes = true;
+    o.level0_file_num_compaction_trigger = 8;
+    o.max_bytes_for_level_base = 8 * o.write_buffer_size;
+    // A file that had the keys of two maps would overlap all keys between them.
+    o.sst_partitioner_factory = rocksdb::NewSstPartitionerFixedPrefixFactory(map_prefix_bytes);
+    // The sync of a whole file would hold up those of the log.
+    o.bytes_per_sync = 1 << 20;
+    // A scan passes over each erased row until a compaction has removed it.
+    o.table_properties_collector_factories.push_back(
+        rocksdb::NewCompactOnDeletionCollectorFactory(4096, 2048));
+    o.max_background_jobs =
+        static_cast<int>(std::clamp(std::thread::hardware_concurrency(), 2U, 8U));
+    o.max_open_files = 64;
+    o.table_cache_numshardbits = 0;
+    o.avoid_flush_during_shutdown = true;
+    o.max_bgerror_resume_count = 0;
+    o.allow_fallocate = false;
+    o.max_manifest_file_size = 1 << 20;
+    o.stats_dump_period_sec = o.stats_persist_period_sec = 0;
+    o.info_log_level = rocksdb::WARN_LEVEL;
+    o.max_log_file_size = 1 << 20;
+    o.keep_log_file_num = 2;
+    return o;
+  }
+
+  const std::string dir_;
+  const size_t shards_;
+  const std::shared_ptr<rocksdb::Cache> cache_ = rocksdb::NewLRUCache(0, /*num_shard_bits=*/3);
+  std::atomic<uint64_t> write_buffer_bytes_ = 1 << 20;
+};
+
+}  // namespace
+
+std::shared_ptr<record_disk> make_rocksdb_disk(const std::string& dir, size_t shards) {
+  return std::make_shared<rocksdb_disk>(dir, shards);
+}
+
+bool link_rocksdb() noexcept {
+  linked_disk_maker() = make_rocksdb_disk;
+  return true;
+}
+
+}  // namespace troupe::entity_detail

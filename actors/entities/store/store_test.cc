@@ -1,0 +1,142 @@
+// The stores in memory, on the fake disk and on RocksDB, each against a std::map.
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <random>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "actors/command_format.h"
+#include "actors/entities/store/fake_disk.h"
+#include "actors/entities/store/rocksdb_disk.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+using model = std::map<std::string, std::string>;
+using record_list = std::vector<std::pair<std::string, std::string>>;
+
+record_list read_all(const record_map::reader& next) {
+  record_list all;
+  while (next([&](auto key, auto value) { all.emplace_back(key, value); })) {
+  }
+  return all;
+}
+
+std::string new_directory(const std::string& name) {
+  auto dir = testing::TempDir() + "/" + name;
+  std::filesystem::create_directories(dir);
+  return dir;
+}
+
+std::unique_ptr<record_store> store_on_rocksdb(const std::string& dir) {
+  const auto disk = make_rocksdb_disk(dir, 1);
+  disk->set_memory(256 << 10);
+  return make_disk_store(disk, "entities-0", 8 << 10);
+}
+
+class comparison {
+ public:
+  explicit comparison(record_store& store) : map_(store.make_map()) {}
+
+  void step() {
+    const auto key = random_key();
+    const auto old = expected_.contains(key) ? expected_[key] : "";
+    const auto found = map_->find(key);
+    ASSERT_EQ(found ? found->bytes : "", old);
+    const auto value = std::to_string(rng_()) + std::string(rng_() % 200, 'x');
+    if (!old.empty() && rng_() % 2 == 0) {
+      map_->remove(key);
+      expected_.erase(key);
+    } else if (old.empty() && rng_() % 2 == 0) {
+      map_->add(key, expected_[key] = value);
+    } else {
+      ASSERT_EQ(map_->exchange(key, expected_[key] = value), old);
+    }
+    if (rng_() % 50 == 0) compare_scan({random_key(), random_key(), rng_() % 2 == 0});
+    if (rng_() % 2000 == 0) compare_reader();
+  }
+
+ private:
+  std::string random_key() {
+    std::string key(1 + rng_() % 6, '\0');
+    for (auto& c : key) c = std::array{'\0', 'a', 'b', '\xff'}[rng_() % 4];
+    return key;
+  }
+  void compare_scan(const key_range& range) {
+    record_list wanted, got;
+    if (!range.is_empty())
+      wanted.assign(expected_.lower_bound(range.from), expected_.lower_bound(range.before));
+    if (range.is_backward) std::ranges::reverse(wanted);
+    map_->scan(range, [&](auto key, auto value) {
+      got.emplace_back(key, value);
+      return true;
+    });
+    ASSERT_EQ(got, wanted);
+  }
+  void compare_reader() {
+    ASSERT_EQ(reader_ ? read_all(reader_) : record_list(), when_it_began_);
+    reader_ = map_->begin_reading();
+    when_it_began_.assign(expected_.begin(), expected_.end());
+  }
+
+  std::unique_ptr<record_map> map_;
+  model expected_;
+  record_map::reader reader_;
+  record_list when_it_began_;
+  std::mt19937 rng_{static_cast<unsigned>(testing::UnitTest::GetInstance()->random_seed())};
+};
+
+void compare(record_store& store) {
+  SCOPED_TRACE(testing::Message() << "replay with --gtest_shuffle --gtest_random_seed="
+                                  << testing::UnitTest::GetInstance()->random_seed());
+  comparison one(store), other(store);
+  for (int i = 0; i < 30'000 && !testing::Test::HasFailure(); ++i)
+    (i % 3 == 0 ? one : other).step();
+}
+
+TEST(store_test, maps_in_memory_are_ordered_maps_whose_readers_see_one_moment) {
+  compare(*make_memory_store());
+}
+
+TEST(store_test, so_are_those_on_the_fake_disk) {
+  compare(*make_disk_store(std::make_shared<fake_disk>(), "entities-0", 8 << 10));
+}
+
+TEST(store_test, so_are_those_on_rocksdb_which_leave_no_file) {
+  const auto dir = new_directory("compared");
+  compare(*store_on_rocksdb(dir));
+  EXPECT_TRUE(std::filesystem::is_empty(dir));
+}
+
+TEST(store_test, after_one_failure_not_even_the_cache_answers) {
+  const auto disk = std::make_shared<fake_disk>();
+  const auto store = make_disk_store(disk, "entities-0", 8 << 10);
+  const auto map = store->make_map();
+  map->add("cached", "1");
+  disk->fails = [] { return true; };
+  EXPECT_THROW(map->begin_reading(), machine_storage_failure);
+  disk->fails = [] { return false; };
+  EXPECT_THROW(map->find("cached"), machine_storage_failure);
+  EXPECT_THROW(store->check(), machine_storage_failure);
+}
+
+TEST(store_test, a_damaged_file_is_a_failure_and_never_a_missing_record) {
+  constexpr int count = 5000;
+  const auto dir = new_directory("damaged");
+  const auto store = store_on_rocksdb(dir);
+  const auto map = store->make_map();
+  for (int i = 0; i < count; ++i) map->add(std::to_string(count + i), std::string(1000, 'x'));
+  std::error_code gone;  // by a compaction
+  for (const auto& file : std::filesystem::recursive_directory_iterator(dir, gone))
+    if (file.path().extension() == ".sst")
+      std::fstream(file.path(), std::ios::in | std::ios::out).seekp(100) << "damage";
+  const auto find_all = [&] {
+    for (int i = 0; i < count; ++i) ASSERT_TRUE(map->find(std::to_string(count + i)));
+  };
+  EXPECT_THROW(find_all(), machine_storage_failure);
+}
+
+}  // namespace
+}  // namespace troupe::entity_detail

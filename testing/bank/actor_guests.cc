@@ -33,6 +33,7 @@ void actor_guests::begin(const surroundings& where) {
 }
 
 void actor_guests::leave() {
+  inspect_all_groups();
   later_.reset();
   *present_ = false;
   for (const auto& actor : std::exchange(actors_, {}))

@@ -37,6 +37,8 @@ class actor_guests : public guests {
   virtual void start_clients() = 0;
   // Once for each start of a replica.
   virtual void attend(raft replica) = 0;
+  // Unlike inspect(), it is called after the further groups of hosts have come to rest too.
+  virtual void inspect_all_groups() {}
 
   const surroundings& where() const { return where_.value(); }
   caf::actor_system& system() const { return where().time.system(); }
@@ -63,8 +65,8 @@ class actor_guests : public guests {
                            const actor_description& of_client);
   front::options next_front_options(const actor_description& of_client);
 
-  // Repeats a request that a full disk has refused. Any other error is a failure of the seed,
-  // unless it is `expected_error`.
+  // Repeats a request that a full disk has refused, or a new shard that has not heard all hosts yet
+  // and so takes no rows. Any other error is a failure of the seed, unless it is `expected_error`.
   template <class Result>
   void insist(const caf::actor_addr& handle, std::function<void(Result)> then, auto... request);
   uint64_t open_requests() const { return open_requests_; }
@@ -95,7 +97,8 @@ void actor_guests::insist(const caf::actor_addr& handle, std::function<void(Resu
   const auto on_error = [=, this](const caf::error& e) {
     if (to_text(e).find(expected_error) != std::string::npos)
       return static_cast<void>(--open_requests_);
-    if (e != raft_errc::read_only) return complain("a caller got " + to_text(e));
+    const bool awaits_rows = to_text(e).find("rows require cluster version") != std::string::npos;
+    if (e != raft_errc::read_only && !awaits_rows) return complain("a caller got " + to_text(e));
     call_after(std::chrono::milliseconds(100), [=, this] {
       --open_requests_;
       insist<Result>(handle, then, request...);

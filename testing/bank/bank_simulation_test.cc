@@ -4,7 +4,6 @@
 #include "testing/bank/expect_no_failure.h"
 #include "testing/bank/lock_users.h"
 #include "testing/bank/orders.h"
-#include "testing/bank/payments.h"
 #include "testing/bank/transfers.h"
 
 namespace troupe::sim {
@@ -16,10 +15,6 @@ TEST(bank_simulation_test, a_replicated_actor_keeps_its_promises_under_faults) {
 
 TEST(bank_simulation_test, transfers_between_two_groups_neither_make_nor_lose_money) {
   expect_no_failure(bank_transfers, "--transfers", 60, 20);
-}
-
-TEST(bank_simulation_test, payments_between_entities_neither_make_nor_lose_money) {
-  expect_no_failure(entity_payments, "--entities", 60, 20);
 }
 
 TEST(bank_simulation_test, workflows_conserve_stock_and_charge_once_and_waiters_get_the_newest) {

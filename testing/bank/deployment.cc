@@ -50,8 +50,12 @@ void check_good_release_runs(cluster& nodes, const group& g, node_id id) {
 bool has_agreed_on_types(const cluster& nodes, const group& g) {
   return std::ranges::any_of(nodes.up(), [&](node_id id) {
     frames answer;
-    if (auto* r = nodes.replica_of(g, id))
-      r->machine().query(r->machine().format()->decision_query(), answer);
+    try {
+      if (auto* r = nodes.replica_of(g, id))
+        r->machine().query(r->machine().format()->decision_query(), answer);
+    } catch (const machine_storage_failure&) {
+      return false;
+    }
     return !answer.empty() && agreed_types::in(*answer.begin());
   });
 }

@@ -1,6 +1,7 @@
 // The programs of orders.h.
 #pragma once
 
+#include <stdexcept>
 #include <string>
 
 #include "actors/entities.h"
@@ -14,17 +15,23 @@ struct reserve {
 };
 struct view {};
 
+// That for two items is so large that a journal keeps it in a row.
+inline std::string ticket_for(const std::string& item, int64_t count) {
+  return item + std::string(count == 2 ? 300 : 0, item.front());
+}
+
 struct stock {
   static constexpr size_t shard_count = 2;
   static constexpr int64_t at_first = 60;
   using messages = troupe::types<reserve, view>;
   int64_t available = at_first, changes = 0;
 
-  bool on(const reserve& m) {
-    if (m.count > available) return false;
+  // Returns a ticket, which is empty if too few items are left.
+  std::string on(const reserve& m, troupe::entity_effects<stock>& fx) {
+    if (m.count > available) return "";
     available -= m.count;
     ++changes;
-    return true;
+    return ticket_for(fx.key(), m.count);
   }
   stock on(const view& /*m*/) const { return *this; }
   friend auto inspect(auto& f, stock& s) { return TROUPE_FIELDS(f, s.available, s.changes); }
@@ -52,10 +59,13 @@ struct purchase {
     const std::array<std::string, 2> items{"tea", "cup"};
     const std::vector reservations{w.template call<stock>("tea", items[0], reserve{count}),
                                    w.template call<stock>("cup", items[1], reserve{count})};
-    const auto reserved = w.all_of(reservations);
-    for (const size_t i : {0, 1})
-      if (reserved[i]) w.on_undo().template call<stock>("give back", items[i], reserve{-count});
-    const bool is_paid = reserved[0] && reserved[1] && pay(w);
+    const auto tickets = w.all_of(reservations);
+    for (const size_t i : {0, 1}) {
+      if (tickets[i].empty()) continue;
+      if (tickets[i] != ticket_for(items[i], count)) throw std::runtime_error("a wrong ticket");
+      w.on_undo().template call<stock>("give back", items[i], reserve{-count});
+    }
+    const bool is_paid = !tickets[0].empty() && !tickets[1].empty() && pay(w);
     if (!is_paid) w.undo();
     return is_paid;
   }

@@ -13,6 +13,7 @@
 #include "actors/replicated/effects/couriers.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/bank/deployment.h"
+#include "testing/bank/entity_stores.h"
 #include "testing/bank/order_programs.h"
 #include "testing/simulator/cluster/scenario.h"
 
@@ -36,14 +37,18 @@ class buyers final : public actor_guests {
     adapt_to_two_groups(plan, chance);
     if (!plan.cluster.is_managed() && chance.chance(0.5)) choose_managed_hosts(chance, plan);
     choose_disk_errors(chance, plan);
-    plan.cluster.guest = [this](node_id id) { return releases_.make_machine(id); };
+    plan.cluster.guest = [this](node_id id) {
+      return stores_.make_machine(releases_.program_at(id));
+    };
     // A request first waits until the evaluation before it is committed.
     plan.syncs_per_request *= 2;
     deploy_chance_ = chance.chance(0.7) ? 0.1 : 0;
+    stores_.seed(chance.any());
   }
   bool served() const override {
     const auto is_upgraded = [this](node_id id) { return releases_.at(id) == release::second; };
-    return actor_guests::served() && std::ranges::all_of(where().nodes.ids(), is_upgraded);
+    return actor_guests::served() && stores_.have_settled() &&
+           std::ranges::all_of(where().nodes.ids(), is_upgraded);
   }
   bool at_rest() const override {
     const auto has_newest = [this](const auto& watcher) {
@@ -62,7 +67,10 @@ class buyers final : public actor_guests {
         .address();
   }
 
+  void inspect_all_groups() override { compare_digests(where().nodes); }
+
   void start_clients() override {
+    stores_.begin(where());
     purchases_ = connect<workflow<orders::first_purchase>>();
     for (const int number : {0, 1}) {
       stocks_ = connect<stock>();
@@ -89,10 +97,15 @@ class buyers final : public actor_guests {
   void change_releases() {
     // An order takes a dozen commits in a row, which such disks would not finish in time.
     if (where().calm) replace_slow_disks();
+    stores_.follow_faults();
     call_after(milliseconds(100), [this] { change_releases(); });
     auto& nodes = where().nodes;
-    for (const auto& g : nodes.groups())
-      for (const auto id : nodes.ids()) check_good_release_runs(nodes, g, id);
+    for (const auto& g : nodes.groups()) {
+      for (const auto id : nodes.ids()) {
+        check_good_release_runs(nodes, g, id);
+        check_program_is_not_blamed(nodes, g, id);
+      }
+    }
     if (where().calm)
       releases_.deploy_everywhere(nodes, release::second);
     else if (where().chance.chance(deploy_chance_))
@@ -171,6 +184,10 @@ class buyers final : public actor_guests {
     const auto on_error = [=, this, present = presence()](const caf::error& e) {
       if (!*present) return;
       if (e == raft_errc::not_ready) return await_result(key, count, may_be_cancelled);
+      // A full disk refuses reads too, while work is due.
+      if (e == raft_errc::read_only)
+        return call_after(milliseconds(100),
+                          [=, this] { await_result(key, count, may_be_cancelled); });
       if (http_status_in(e) == 410 && may_be_cancelled) return on_result(false);
       complain("a waiter got " + to_text(e));
     };
@@ -224,6 +241,7 @@ class buyers final : public actor_guests {
 
   deployment releases_{{&program(), shop_with<audit::in_new_runs>(),
                         shop_with<audit::in_all_runs>(), shop_with<audit::in_all_runs>()}};
+  entity_stores stores_;
   double deploy_chance_ = 0;
   caf::actor_addr purchases_, stocks_;
   std::vector<caf::actor_addr> watches_;

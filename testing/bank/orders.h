@@ -3,6 +3,8 @@
 //
 // Whatever the faults are, stock is conserved, and an order has at most one charge, which stands
 // only if it is paid. A waiter gets no older answer than it has had, and the newest in the end.
+//
+// Journals keep large answers in rows, and some replicas are on disks that fail (entity_stores.h).
 #pragma once
 
 #include <memory>

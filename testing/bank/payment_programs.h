@@ -1,6 +1,7 @@
 // The programs of payments.h: four releases of an account.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <random>
 #include <stdexcept>
@@ -72,6 +73,67 @@ struct balance {
   friend auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
 };
 
+// A row: one change of a balance. The later releases append a field, so their rows are converted.
+template <bool HasFee>
+struct booking {
+  static constexpr std::string_view log_name = "booking";
+  using key = uint64_t;
+  int64_t cents = 0, fee = 0;
+
+  bool operator==(const booking&) const = default;
+  friend auto inspect(auto& f, booking& b) {
+    if constexpr (!HasFee) TROUPE_TRANSIENT(f, b.fee);
+    if constexpr (HasFee)
+      return TROUPE_FIELDS(f, b.cents, b.fee);
+    else
+      return TROUPE_FIELDS(f, b.cents);
+  }
+};
+
+// What an account's state knows of its rows. Their keys are `first` up to before `next`, and with
+// the opening balance they add up to the account's.
+struct statement {
+  static constexpr uint64_t rows_kept = 6;
+  static constexpr uint64_t many_rows = 1100;  // their purge takes three steps
+  uint64_t first = 0, next = 0;
+  int64_t opening = 0;
+
+  // It swallows all errors, as a careless program would. If the library let such a handler succeed
+  // after a failure of the disk, a row would be missing.
+  template <class R>
+  void book(troupe::row_writer<R> rows, int64_t cents, uint64_t count) try {
+    for (uint64_t i = 0; i < count; ++i) rows.put(next++, {cents});
+    if (next - first <= rows_kept) return;
+    const auto oldest = first++;
+    opening += rows.get(oldest).value().cents;
+    rows.erase(oldest);
+  } catch (...) {  // NOLINT(bugprone-empty-catch): see above
+  }
+
+  // Empty if the rows fit.
+  template <class R>
+  std::string misfit(troupe::row_reader<R> rows, int64_t balance) const try {
+    const auto all = rows.scan();
+    if (all.size() != next - first || rows.size() != all.size()) return "have a wrong number";
+    auto expected_key = first;
+    for (const auto& [key, row] : all) {
+      if (key != expected_key++) return "have a wrong key";
+      balance -= row.cents;
+    }
+    if (balance != opening) return "have a wrong sum";
+    auto newest = all;
+    std::ranges::reverse(newest);
+    newest.resize(std::min<size_t>(newest.size(), 4));
+    return rows.scan_backward({.limit = 4}) == newest ? "" : "differ in a backward scan";
+  } catch (...) {
+    return "cannot be read";
+  }
+
+  friend auto inspect(auto& f, statement& s) {
+    return TROUPE_FIELDS(f, s.first, s.next, s.opening);
+  }
+};
+
 template <class Credit, class Timer = payment_due<0>>
 struct account {
   static constexpr std::string_view log_name = "account";
@@ -85,10 +147,23 @@ struct account {
   static constexpr std::chrono::seconds feed_retention{2};
   static constexpr std::chrono::years idempotency_window{100};
   static constexpr bool has_fees = std::is_same_v<Credit, credit_with_fee>;
+  using row = booking<has_fees>;
+  using rows = troupe::types<row>;
   int64_t cents = 0, fees = 0;
+  statement booked;
+
+  void add(int64_t change, effects& fx, uint64_t times = 1) {
+    cents += change * static_cast<int64_t>(times);
+    booked.book(fx.template rows<row>(), change, times);
+  }
+  void clear_rows(effects& fx) {
+    fx.template rows<row>().clear();
+    booked = {booked.next, booked.next, cents};
+  }
 
   int64_t on(const Credit& m, effects& fx) {
-    cents += m.cents;
+    if (m.note == "clear") clear_rows(fx);
+    add(m.cents, fx, m.note == "many" ? statement::many_rows : 1);
     if constexpr (has_fees) fees += m.fee;
     if (m.note == "erase") fx.erase();
     if (fx.key() == "closed") throw std::runtime_error("closed");
@@ -97,7 +172,7 @@ struct account {
   // Pays a random part, and returns that. The releases decline different payments.
   int64_t on(const pay& m, effects& fx) {
     const auto paid = 1 + static_cast<int64_t>(rng() % m.cents);
-    cents -= paid;
+    add(-paid, fx);
     if (m.needs_approval) {
       const auto task = fx.run(approve{m.to, paid, rng()});
       if (m.delay_ms > 0) fx.after(std::chrono::milliseconds(rng() % 20), stop_waiting{task});
@@ -116,22 +191,26 @@ struct account {
     if (ahead > 0) fx.call(m.to, Credit{credit{ahead}});
     fx.call(m.to, Credit{credit{m.cents - ahead}});
   }
-  void on(const troupe::response<Credit, int64_t>& r) {
-    if (!r.result && !r.is_result_lost) cents += r.request.cents;
+  void on(const troupe::response<Credit, int64_t>& r, effects& fx) {
+    if (!r.result && !r.is_result_lost) add(r.request.cents, fx);
   }
   static void on(const stop_waiting& m, effects& fx) { fx.cancel(m.task); }
   static void on(const approval& r, effects& fx) {
     if (on_approval) on_approval(r);
     on(Timer{r.request.to, r.result.value_or(r.request.cents)}, fx);
   }
-  int64_t on(const balance& /*m*/) const { return cents; }
+  int64_t on(const balance& /*m*/, const troupe::entity_context& context) const {
+    const auto misfit = booked.misfit(context.rows<row>(), cents);
+    if (!misfit.empty()) throw std::runtime_error("the rows of " + context.key() + " " + misfit);
+    return cents;
+  }
 
   friend auto inspect(auto& f, account& a) {
     if constexpr (!has_fees) TROUPE_TRANSIENT(f, a.fees);
     if constexpr (has_fees)
-      return TROUPE_FIELDS(f, a.cents, a.fees);
+      return TROUPE_FIELDS(f, a.cents, a.booked, a.fees);
     else
-      return TROUPE_FIELDS(f, a.cents);
+      return TROUPE_FIELDS(f, a.cents, a.booked);
   }
 };
 

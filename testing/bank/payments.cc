@@ -13,6 +13,7 @@
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "testing/bank/deployment.h"
+#include "testing/bank/entity_stores.h"
 #include "testing/bank/payment_programs.h"
 #include "testing/bank/side_shards.h"
 #include "testing/redis/later.h"
@@ -34,24 +35,29 @@ class payers final : public actor_guests {
     adapt_to_two_groups(plan, chance);
     if (!plan.cluster.is_managed() && chance.chance(0.5)) choose_managed_hosts(chance, plan);
     choose_disk_errors(chance, plan);
-    plan.cluster.guest = [this](node_id id) { return releases_.make_machine(id); };
+    plan.cluster.guest = [this](node_id id) {
+      return stores_.make_machine(releases_.program_at(id));
+    };
     // A request first waits until the evaluation before it is committed.
     plan.syncs_per_request *= 2;
     deploy_chance_ = chance.chance(0.7) ? 0.1 : 0;
     restores_ = chance.chance(0.2);
     payments::rng.seed(chance.below(1 << 30));
+    stores_.seed(chance.any());
   }
   bool served() const override {
     const auto is_upgraded = [this](node_id id) { return releases_.at(id) == release::second; };
-    return actor_guests::served() && std::ranges::all_of(where().nodes.ids(), is_upgraded);
+    return actor_guests::served() && stores_.have_settled() &&
+           std::ranges::all_of(where().nodes.ids(), is_upgraded);
   }
   bool at_rest() const override { return open_requests() == 0 && settled_ == expected_.size() + 1; }
 
  private:
   static constexpr int64_t first_balance = 1'000'000;
-  static constexpr size_t account_count = 6;
+  static constexpr size_t account_count = 6, guest_count = 8;
 
   static std::string name_of(uint64_t number) { return "account-" + std::to_string(number); }
+  static std::string guest_of(uint64_t number) { return "guest-" + std::to_string(number); }
 
   void connect(const std::vector<peer_actor>& first_shard,
                const std::vector<peer_actor>& second_shard) {
@@ -188,7 +194,10 @@ class payers final : public actor_guests {
     }
   }
 
+  void inspect_all_groups() override { compare_digests(where().nodes); }
+
   void start_clients() override {
+    stores_.begin(where());
     const auto& groups = where().nodes.groups();
     if (restores_)
       begin_side_life(program());
@@ -215,6 +224,7 @@ class payers final : public actor_guests {
   void change_releases() {
     // A payment takes up to six commits in a row, which such disks would not finish in time.
     if (where().calm) replace_slow_disks();
+    stores_.follow_faults();
     call_after(std::chrono::milliseconds(100), [this] { change_releases(); });
     auto& nodes = where().nodes;
     for (const auto& g : nodes.groups())
@@ -232,6 +242,7 @@ class payers final : public actor_guests {
     if (!releases_.is_faulty_at(id)) {
       unfit_.erase({g.id, id});
       check_good_release_runs(where().nodes, g, id);
+      check_program_is_not_blamed(where().nodes, g, id);
     } else if (!seen.members.contains(id) && seen.disks.at(id).log.empty()) {
       unfit_.insert({g.id, id});
     } else if (unfit_.contains({g.id, id}) && seen.members.is_voter(id)) {
@@ -264,10 +275,8 @@ class payers final : public actor_guests {
       expected_[from] -= paid;
       expected_[m.to] += paid;
     };
-    if (chance.chance(0.1))
-      insist<int64_t>(
-          handle_, [](int64_t /*balance*/) {}, "guest-" + std::to_string(chance.below(8)),
-          payments::credit{1, chance.chance(0.5) ? "erase" : ""});
+    if (chance.chance(0.1)) credit_guest(guest_of(chance.below(guest_count)));
+    if (chance.chance(0.2)) check_rows(from);
     if (chance.chance(0.8)) return insist<int64_t>(handle_, on_result, from, m);
     const auto key = std::to_string(++last_key_);
     for (const auto& handle : {handle_, second_handle_})
@@ -276,12 +285,33 @@ class payers final : public actor_guests {
           on_result, from, m);
   }
 
+  // A guest's rows are purged while it gets new ones. Small disks have no room for that many.
+  void credit_guest(const std::string& key) {
+    auto& chance = where().chance;
+    const auto send = [=, this](const char* note) {
+      insist<int64_t>(
+          handle_, [](int64_t /*balance*/) {}, key, payments::credit{1, note});
+    };
+    const bool sends_many = where().plan.small_disks.empty() && chance.chance(0.1);
+    if (sends_many) send("many");
+    if (sends_many || chance.chance(0.5)) send(chance.chance(0.7) ? "erase" : "clear");
+    if (chance.chance(0.5)) send("");
+    check_rows(key);
+  }
+
+  // If they do not fit the state, the answer is an error.
+  void check_rows(const std::string& key) {
+    insist<int64_t>(
+        handle_, [](int64_t /*balance*/) {}, key, payments::balance{});
+  }
+
   bool is_audited() const { return settled_ == account_count; }
   void settle() {
     if (++settled_ > expected_.size()) side_.remove();
   }
 
   void audit_all() {
+    for (size_t i = 0; i < guest_count; ++i) check_rows(guest_of(i));
     for (const auto& [key, cents] : expected_) audit(key);
   }
 
@@ -301,6 +331,7 @@ class payers final : public actor_guests {
   deployment releases_{{&program(), &shard_description<payments::second_release>(),
                         &shard_description<payments::release_with_moved_field>(),
                         &shard_description<payments::release_with_renamed_timer>()}};
+  entity_stores stores_;
   double deploy_chance_ = 0;
   bool may_deploy_ = false;
   std::set<std::pair<group_id, node_id>>

@@ -7,6 +7,9 @@
 // handles, with one idempotency key. A reader of the feed loses pages and pauses, and must end
 // equal to the entities.
 //
+// Each change of a balance leaves a row, and each read of a balance checks that the rows fit the
+// state. Some replicas are on disks that fail (entity_stores.h), which no caller may notice.
+//
 // In half of the seeds the hosts manage themselves. In most they get good and faulty releases at
 // random. No good release may halt, and no shard may move to a host with a faulty one.
 //

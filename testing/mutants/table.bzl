@@ -1210,6 +1210,20 @@ _ENTITIES = [
         edits = [_swap("content_.erasures.awaits_late_response(key)", "false")],
         checks = {"shard": "task_rules_test.so_does_the_late_response_to_a_call_that_was_set_aside"},
     ),
+    dict(
+        name = "forget_a_failure_of_the_disk",
+        why = "A handler that catches the exception would succeed without its row.",
+        file = "actors/entities/store/disk_store.cc",
+        edits = [_before("failure_.Update(why);", "throw machine_storage_failure(why.ToString());")],
+        checks = {"payments": "bank_simulation_test.*"},
+    ),
+    dict(
+        name = "keep_the_rows_of_an_erased_entity",
+        why = "A new entity with that key would have them.",
+        file = "actors/entities/leader/outcome_maker.cc",
+        edits = [_skip("clear_rows(rows, o.entity);")],
+        checks = {"payments": "bank_simulation_test.*"},
+    ),
 ]
 
 _AREAS = {

@@ -68,7 +68,7 @@ def _trimming(c: Chance) -> Any:
     return c.one_of(('MAXLEN', *exact, c.below(15)), ('MINID', *exact, _id(c)),
                     ('MAXLEN', '~', 10**6, *c.one_of((), ('LIMIT', c.number()))),
                     c.one_of(('MAXLEN', c.number()), ('MAXLEN', 1, 'MINID', 1), ('LIMIT', 1),
-                             ('LIMIT', 0), ('MAXLEN', 1, 'LIMIT', 1), ('MINID', '~')))
+                             ('LIMIT', 0), ('MAXLEN', 1, 'LIMIT', 1), ('MINID', '~', 'x')))
 
 
 def _entries(c: Chance, key: str) -> Any:

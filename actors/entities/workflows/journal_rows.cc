@@ -12,11 +12,13 @@ namespace {
 // About what a row counts against the limit of a handler, beside its bytes.
 constexpr size_t journal_row_overhead = 80;
 
+compat::inspect_error inspect_page(auto& f, journal_page& p) { return TROUPE_FIELDS(f, p.steps); }
+
 }  // namespace
 
-caf::error inspect(codec::reader& f, journal_page& p) { return TROUPE_FIELDS(f, p.steps); }
-caf::error inspect(codec::writer& f, journal_page& p) { return TROUPE_FIELDS(f, p.steps); }
-caf::error inspect(codec::describer& f, journal_page& p) { return TROUPE_FIELDS(f, p.steps); }
+caf::error inspect(codec::reader& f, journal_page& p) { return inspect_page(f, p); }
+caf::error inspect(codec::writer& f, journal_page& p) { return inspect_page(f, p); }
+caf::error inspect(codec::describer& f, journal_page& p) { return inspect_page(f, p); }
 
 journal_rows::journal_rows(journal& stored, row_write& rows) : journal_(stored), rows_(rows) {
   if (journal_.row_bytes == 0) return;

@@ -1,5 +1,5 @@
 // Include this in one file of a program, and it takes `--troupe.entity-store=disk`. The program
-// then links RocksDB. tools/docs/entity-store.md is the manual.
+// then links RocksDB. tools/docs/reference/entity-store.md is the manual.
 #pragma once
 
 namespace troupe::entity_detail {

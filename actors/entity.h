@@ -1,5 +1,5 @@
 // Entities: a plain struct for each key, durable and replicated, behind one typed handle.
-// tools/docs/entities.md is the manual.
+// tools/docs/reference/entities.md is the manual.
 //
 //   struct account {
 //     using messages = troupe::types<deposit, pay>;

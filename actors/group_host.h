@@ -1,4 +1,4 @@
-// Many Raft groups in one process. tools/docs/groups.md is the manual.
+// Many Raft groups in one process. tools/docs/layers/groups.md is the manual.
 //
 // A host has one port, one link to each other host, one journal, and a few threads. Each of its
 // replicas is a node with its own actors and its own `raft` handle, and has the host's id.

@@ -20,7 +20,7 @@
 
 namespace troupe {
 
-// How hosts of groups place their replicas themselves (tools/docs/hosts.md).
+// How hosts of groups place their replicas themselves (tools/docs/reference/hosts.md).
 struct host_management {
   bool is_on = false;
   std::string zone = {};  // hosts of one zone may fail together
@@ -31,7 +31,7 @@ struct host_management {
   bool undrain_on_start = false;
 };
 
-// The port at which `public_messages` are served as JSON (tools/docs/http.md).
+// The port at which `public_messages` are served as JSON (tools/docs/reference/http.md).
 struct api_port_options {
   std::string address = {};     // "host:port"; empty: there is none
   std::string token_file = {};  // without it, the address must be one of loopback
@@ -39,7 +39,7 @@ struct api_port_options {
   size_t max_connections = 4096;
 };
 
-// Where a host keeps the states and rows of its entities (tools/docs/entity-store.md).
+// Where a host keeps the states and rows of its entities (tools/docs/reference/entity-store.md).
 enum class entity_store_kind : uint8_t { memory, disk };
 
 struct member_options {
@@ -85,7 +85,7 @@ struct member_options {
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor
 // of its config. They can then be set as `--troupe.id=2`, or in CAF's configuration file.
-// tools/docs/options.md lists them.
+// tools/docs/reference/options.md lists them.
 void add_options(caf::config_option_set& custom_options);
 // An option that the config lacks comes from the environment, as in TROUPE_DATA_DIR.
 // kInvalidArgument names the option that is wrong or unknown.

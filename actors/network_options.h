@@ -1,4 +1,4 @@
-// Which network carries the messages between nodes. tools/docs/networks.md compares them.
+// Which network carries the messages between nodes. tools/docs/reference/networks.md compares them.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Replicated actors: a plain struct with handlers becomes a typed CAF actor that survives the loss
-// of a minority of its nodes. tools/docs/replicated-actors.md is the manual.
+// of a minority of its nodes. tools/docs/layers/replicated-actors.md is the manual.
 //
 //   struct counter {
 //     using messages = troupe::types<add, get>;

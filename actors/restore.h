@@ -1,4 +1,5 @@
-// Begins a new cluster with the state of a backup, as `ctl restore` does (tools/docs/backup.md).
+// Begins a new cluster with the state of a backup, as `ctl restore` does
+// (tools/docs/reference/backup.md).
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // For a program that runs as a service. The rest of the library touches only the signals of a
-// crash, and SIGTERM and SIGHUP during a start (tools/docs/operating.md).
+// crash, and SIGTERM and SIGHUP during a start (tools/docs/reference/operating.md).
 #pragma once
 
 #include <functional>

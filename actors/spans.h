@@ -1,5 +1,5 @@
 // Distributed tracing: the spans that a node gives to a sink of the program. actors/operations/otlp
-// has a sink for OpenTelemetry collectors, and tools/docs/tracing.md lists the spans.
+// has a sink for OpenTelemetry collectors, and tools/docs/reference/tracing.md lists the spans.
 #pragma once
 
 #include <chrono>

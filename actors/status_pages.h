@@ -1,5 +1,5 @@
-// Probes, metrics and the status page of a node or a host. tools/docs/monitoring.md lists the
-// paths.
+// Probes, metrics and the status page of a node or a host. tools/docs/reference/monitoring.md lists
+// the paths.
 //
 // member_options::http_address serves them. This class is for a program that has an HTTP server of
 // its own, or starts its node in another way.

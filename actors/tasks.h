@@ -1,5 +1,5 @@
 // Tasks: work that an entity hands to a plain function, such as a payment or a mail.
-// tools/docs/tasks.md is the manual.
+// tools/docs/reference/tasks.md is the manual.
 //
 //   struct charge {
 //     using result = std::string;

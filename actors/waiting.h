@@ -1,5 +1,5 @@
-// Reads that wait for another answer, at entities and at replicated actors. tools/docs/waiting.md
-// is the manual.
+// Reads that wait for another answer, at entities and at replicated actors.
+// tools/docs/reference/waiting.md is the manual.
 //
 //   const auto until_paid = troupe::with_wait(orders, 20s, [](const status& s) { return s.paid; });
 //   self->request(until_paid, caf::infinite, "ann-1", view{}).then(...);

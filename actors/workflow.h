@@ -1,5 +1,5 @@
-// Workflows: a plain function with named steps, which survives any crash. tools/docs/workflows.md
-// is the manual.
+// Workflows: a plain function with named steps, which survives any crash.
+// tools/docs/reference/workflows.md is the manual.
 //
 //   struct reminder {
 //     using tasks = troupe::types<mail>;

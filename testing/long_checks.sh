@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs the checks that take too long for CI (tools/docs/contributing.md).
+# Runs the checks that take too long for CI (tools/docs/internals/contributing.md).
 #
 # usage: testing/long_checks.sh [all] [upgrade] [asan] [tsan] [debug] [seeds] [fuzz] [gcc] [cmake]
 #                               [conda] [arm64] [debian] [kubernetes]

@@ -1,5 +1,5 @@
-// The rows of an entity: ordered collections that it owns beside its state. tools/docs/rows.md is
-// the manual.
+// The rows of an entity: ordered collections that it owns beside its state.
+// tools/docs/guide/rows.md is the manual.
 //
 //   struct line {
 //     using key = uint64_t;

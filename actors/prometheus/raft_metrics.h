@@ -1,4 +1,4 @@
-// The metrics that every node has, for Prometheus. tools/docs/monitoring.md lists them.
+// The metrics that every node has, for Prometheus. tools/docs/reference/monitoring.md lists them.
 #pragma once
 
 #include <string>

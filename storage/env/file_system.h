@@ -1,4 +1,4 @@
-// What differs between the file systems of Linux (tools/docs/sizing.md#file-systems).
+// What differs between the file systems of Linux (tools/docs/reference/sizing.md#file-systems).
 #pragma once
 
 #include <cstdint>

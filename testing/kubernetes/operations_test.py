@@ -16,7 +16,7 @@ from testing.kubernetes import clients, control_plane, kubelet
 from testing.kubernetes.control_plane import say
 from testing.process import nodes
 
-PAGE = pathlib.Path('tools/docs/deploying.md').read_text(encoding='utf-8')
+PAGE = pathlib.Path('tools/docs/guide/deploying.md').read_text(encoding='utf-8')
 STEPS = dict(re.findall(r'<!-- run: (\S+) -->\n```sh\n(.*?)```', PAGE, re.DOTALL))
 FILES = pathlib.Path('tools/deploy/kubernetes')
 STOP_DELAY = int(re.search(r'stop-delay=(\d+)s', (FILES / 'accounts.yaml').read_text())[1])

@@ -1,4 +1,4 @@
-"""The first moments of a new cluster of programs (tools/docs/formation.md#first-start)."""
+"""The first moments of a new cluster of programs (tools/docs/layers/formation.md#first-start)."""
 
 import json
 from collections.abc import Sequence

@@ -81,7 +81,7 @@ class ReadmeTest(unittest.TestCase):
         self.run_page('README.md', ['server', 'client'])
 
     def test_the_quick_start(self):
-        self.run_page('tools/docs/quickstart.md', ['server', 'client'] * 2 + ['shell'] * 3)
+        self.run_page('tools/docs/redis/quickstart.md', ['server', 'client'] * 2 + ['shell'] * 3)
 
     def run_page(self, page, kinds):
         found = blocks(page)

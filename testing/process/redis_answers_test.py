@@ -52,7 +52,7 @@ class Commands:
         watched = c.one_of(every_key, [c.key(), c.key()])
         change = c.one_of(self.one(), self.one(), self.one(), ('UNWATCH',))
         # In Redis these fail a transaction only if a watched key exists
-        # (tools/docs/redis-differences.md).
+        # (tools/docs/redis/redis-differences.md).
         create = [('SET', watched[0], 1)] if change[0] in ('FLUSHDB', 'SWAPDB') else []
         return [*create, ('WATCH', *watched), ('TYPE', c.key()), change,
                 ('MULTI',), self.one(), self.one(), c.one_of(('EXEC',), ('DISCARD',))]

@@ -1,4 +1,4 @@
-"""What each signal does to a node, as tools/docs/configuration.md has it."""
+"""What each signal does to a node, as tools/docs/redis/configuration.md has it."""
 
 import signal
 import unittest

@@ -1,6 +1,6 @@
-// Locks that expire, as in tools/docs/transactions.md: nobody loses one before its time, no two
-// clients hold one at once, and nobody finds one long after its end. True time decides, whatever
-// the clocks of the nodes show.
+// Locks that expire, as in tools/docs/redis/transactions.md: nobody loses one before its time, no
+// two clients hold one at once, and nobody finds one long after its end. True time decides,
+// whatever the clocks of the nodes show.
 #pragma once
 
 #include <map>

@@ -7,9 +7,9 @@
 // - an earlier cluster at the same addresses: its directory takes the place of a member's. Its
 //   backup, given to a member, is a mistake without an impostor.
 //
-// Only what the cluster can detect happens here. tools/docs/membership.md says what it cannot.
-// The simulation works out what is detectable for the main group only, so the impostor of a host
-// runs no other group.
+// Only what the cluster can detect happens here. tools/docs/layers/membership.md says what it
+// cannot. The simulation works out what is detectable for the main group only, so the impostor of a
+// host runs no other group.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// What entities cost (tools/docs/benchmarks.md has the results).
+// What entities cost (tools/docs/internals/benchmarks.md has the results).
 //   many_entities ENTITIES DIRECTORY   memory, and pauses for snapshots and timers
 //   many_entities rate DIRECTORY       durable requests, beside those of one replicated actor
 #include <malloc.h>

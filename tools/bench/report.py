@@ -1,4 +1,4 @@
-"""Measures the figures of tools/docs/benchmarks.md, and rewrites its tables and plots."""
+"""Measures the figures of tools/docs/internals/benchmarks.md, and rewrites its tables and plots."""
 
 import argparse
 import dataclasses
@@ -213,7 +213,8 @@ def main() -> None:
         parser.error(f'no such section: {", ".join(sorted(unknown))}')
     if not os.path.isdir(args.dir) or not args.seconds > 0:
         parser.error('--dir must be a directory, and --seconds above 0')
-    page = pathlib.Path(os.environ.get('BUILD_WORKSPACE_DIRECTORY', ''), 'tools/docs/benchmarks.md')
+    page = pathlib.Path(os.environ.get('BUILD_WORKSPACE_DIRECTORY', ''),
+                        'tools/docs/internals/benchmarks.md')
     failed = []
     with tempfile.TemporaryDirectory(dir=args.dir, prefix='troupe-report-') as directory:
         machine = Machine(directory, args.seconds)

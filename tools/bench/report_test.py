@@ -64,7 +64,8 @@ class ReportTest(unittest.TestCase):
         self.assertRaises(ValueError, report.parse, HEAD)
 
     def test_every_section_has_its_place_in_the_manual(self):
-        path = pathlib.Path(shutil.copyfile('tools/docs/benchmarks.md', self.folder / 'page.md'))
+        path = self.folder / 'page.md'
+        shutil.copyfile('tools/docs/internals/benchmarks.md', path)
         report.write(path, 'machine', report.Section('a machine'))
         for name, measure in report.SECTIONS.items():
             report.write(path, name, measure(FakeMachine()))

@@ -1,4 +1,4 @@
-# Builds the library and ctl inside a CMake project, or for installation (../docs/installation.md).
+# Builds the library and ctl inside a CMake project, or for installation (../docs/reference/installation.md).
 cmake_minimum_required(VERSION 3.21)
 
 get_filename_component(root "${CMAKE_CURRENT_SOURCE_DIR}/../.." ABSOLUTE)

@@ -36,7 +36,7 @@ def _find(name: str, packages: list[str]) -> tuple[str, str]:
 
 def supported_headers() -> dict[str, str]:
     """The path and the text of each header in the table of embedding.md, which defines the API."""
-    page = source_tree.read('tools/docs/embedding.md')
+    page = source_tree.read('tools/docs/layers/embedding.md')
     return dict(_find(name, re.findall(r'`//([\w/]+)', targets))
                 for targets, names in re.findall(r'^\| (`//.*?) \| (.*?) \|', page, re.MULTILINE)
                 for name in re.findall(r'`([\w/]+\.h)`', names))

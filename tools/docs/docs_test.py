@@ -96,19 +96,20 @@ class DocsTest(unittest.TestCase):
         self.assertEqual(broken, [])
 
     def test_the_index_lists_every_page(self):
-        manual = {os.path.basename(path) for path in self.pages if path.startswith('tools/docs/')}
+        manual = {os.path.relpath(path, 'tools/docs') for path in self.pages
+                  if path.startswith('tools/docs/')}
         listed = set(relative_links(self.tree['tools/docs/README.md']))
         self.assertEqual(manual - listed, {'README.md'})
 
     def test_every_flag_of_ctl_is_documented(self):
         flags = set(re.findall(r'ABSL_FLAG\(\s*[^,]+,\s*(\w+)', self.tree['tools/ctl/main.cc']))
         self.assertIn('tls_ca', flags)
-        documented = set(re.findall(r'`--(\w+)', self.tree['tools/docs/ctl.md']))
+        documented = set(re.findall(r'`--(\w+)', self.tree['tools/docs/reference/ctl.md']))
         self.assertEqual(flags - documented, set())
 
     def test_the_upgrade_page_has_the_current_version(self):
         version, = re.findall(r'version = "(.*)"', self.tree['actors/protocol/messages/version.h'])
-        self.assertIn(f'\n### To {version}\n', self.tree['tools/docs/upgrade.md'])
+        self.assertIn(f'\n### To {version}\n', self.tree['tools/docs/reference/upgrade.md'])
 
     def test_excerpts_are_in_their_sources(self):
         stale = [(path, line) for path in self.pages
@@ -126,14 +127,14 @@ class DocsTest(unittest.TestCase):
         self.assertEqual(stale('c;', '// ...', 'a;'), ['a;'])
 
     def test_the_readme_and_the_tutorial_have_whole_files(self):
-        tutorial = 'tools/docs/tutorial.md'
+        tutorial = 'tools/docs/guide/tutorial.md'
         for page, name in (('README.md', 'counter.cc'), (tutorial, 'wallet/wallet.h'),
                            (tutorial, 'wallet/main.cc'), (tutorial, 'wallet/wallet_test.cc')):
             _, _, code = self.tree[f'tools/examples/{name}'].partition('\n')  # after its comment
             self.assertIn(f'```cpp\n{code}```', self.tree[page])
 
     def test_troubleshooting_quotes_messages_of_the_sources(self):
-        messages = quoted_messages(self.tree['tools/docs/troubleshooting.md'])
+        messages = quoted_messages(self.tree['tools/docs/reference/troubleshooting.md'])
         self.assertIn('NOLEADER', messages)
         self.assertEqual(missing_messages(messages, self.tree), [],
                          'write text that varies as <name> or …')
@@ -152,13 +153,14 @@ class DocsTest(unittest.TestCase):
                 if path.startswith(('tools/node/redis_', 'actors/operations/monitoring/',
                                     'actors/hosts/monitoring/'))}
         exported = {string for string in product_strings(http) if re.fullmatch(name, string)}
-        pages = self.tree['tools/docs/monitoring.md'] + self.tree['tools/docs/groups.md']
+        pages = (self.tree['tools/docs/reference/monitoring.md'] +
+                 self.tree['tools/docs/layers/groups.md'])
         listed = set(re.findall(f'`({name})[`{{]', pages))
         self.assertIn('troupe_info', exported)
         self.assertEqual(exported, listed)
 
     def test_the_safety_arguments_name_tests_and_mutants_that_exist(self):
-        page = self.tree['tools/docs/differences.md'] + self.tree['actors/core/README.md']
+        page = self.tree['tools/docs/internals/differences.md'] + self.tree['actors/core/README.md']
         code = re.sub(r'\s', '', ''.join(text for path, text in self.tree.items()
                                          if path.endswith('_test.cc')))
         tests = [f'({suite},{name})' for suite, name in re.findall(r'`(\w+_test)\.(\w+)`', page)]

@@ -1,4 +1,4 @@
-// A chat service over HTTP: each room keeps all its posts as rows. tools/docs/rows.md shows it.
+// A chat service over HTTP: each room keeps all its posts as rows (tools/docs/guide/rows.md).
 #include <troupe/actors/entities_on_disk.h>  // for --troupe.entity-store=disk
 #include <troupe/actors/entity.h>
 

@@ -70,7 +70,7 @@ class PageTest(unittest.TestCase):
     maxDiff = None
 
     def test_the_manual_shows_the_whole_manifest_and_the_whole_unit(self):
-        page = pathlib.Path('tools/docs/deploying.md').read_text(encoding='utf-8')
+        page = pathlib.Path('tools/docs/guide/deploying.md').read_text(encoding='utf-8')
         for language, text in ('yaml', MANIFEST), ('ini', UNIT):
             self.assertEqual(re.findall(f'```{language}\n(.*?)```', page, re.DOTALL), [text])
 

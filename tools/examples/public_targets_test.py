@@ -35,7 +35,7 @@ def missing_loads(text):
 class PublicTargetsTest(unittest.TestCase):
 
     def test_the_list_has_the_targets_of_the_manual(self):
-        cells = re.findall(r'^\| `//[^|]*', read('//tools/docs:embedding.md'), re.MULTILINE)
+        cells = re.findall(r'^\| `//[^|]*', read('//tools/docs:layers/embedding.md'), re.MULTILINE)
         self.assertTrue(cells)
         for package, name in re.findall(r'(//[\w/]+):?(\w*)', ''.join(cells)):
             self.assertIn(f'{package}:{name or package.split("/")[-1]}', query('public_targets'))

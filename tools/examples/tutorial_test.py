@@ -82,7 +82,7 @@ class TutorialTest(unittest.TestCase):
         self.assertEqual(re.findall('<<<\n(.*?)\n?>>>', output, re.DOTALL), wanted, ends)
 
     def test_the_tutorial(self):
-        page = 'tools/docs/tutorial.md'
+        page = 'tools/docs/guide/tutorial.md'
         commands = blocks(page, 'run: shell')
         self.assertEqual(len(commands), pathlib.Path(page).read_bytes().count(b'```sh'))
         # `wait` reports SIGKILL, and a SIGTERM that comes before the host has its handler.

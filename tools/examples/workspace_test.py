@@ -98,7 +98,7 @@ class WorkspaceTest(unittest.TestCase):
         if _LIBRARIES:
             self.supply_libraries()
         shutil.copy('tools/examples/sum.cc', self.folder)
-        with open(f'{_CLONE}/tools/docs/embedding.md', encoding='utf-8') as page:
+        with open(f'{_CLONE}/tools/docs/layers/embedding.md', encoding='utf-8') as page:
             shown = re.findall(r'<!-- file: (\S+)(?: for Bazel ([\w ]+))? -->\n```\w*\n(.*?)```',
                                page.read(), re.DOTALL)
         for name, versions, text in shown:

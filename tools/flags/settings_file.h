@@ -1,5 +1,5 @@
-// A file of settings: lines `name = value`, and comments behind '#'. tools/docs/configuration.md
-// has the rules.
+// A file of settings: lines `name = value`, and comments behind '#'.
+// tools/docs/redis/configuration.md has the rules.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 # Alerts for Prometheus on the metrics of Troupe's nodes and hosts. Those of one cluster are one job.
 #
-# Each alert says what causes it and what to do. tools/docs/troubleshooting.md explains log messages.
+# Each alert says what causes it and what to do. tools/docs/reference/troubleshooting.md explains log messages.
 groups:
   - name: troupe
     rules:
@@ -122,7 +122,7 @@ groups:
         for: 1m
         annotations:
           cause: The members of {{ $labels.job }} have different states, and none has a majority.
-          action: Start all members and run `ctl check`. If they still differ, follow tools/docs/divergence.md.
+          action: Start all members and run `ctl check`. If they still differ, follow tools/docs/reference/divergence.md.
 
       - alert: TroupeVersionUnsupported
         expr: troupe_machine_halted{reason="version"} == 1

@@ -1,4 +1,4 @@
-// Prints tools/docs/options.md, from the library's table and the Redis node's own flags.
+// Prints tools/docs/reference/options.md, from the library's table and the Redis node's own flags.
 #include <algorithm>
 #include <iostream>
 
@@ -11,9 +11,9 @@ namespace {
 
 constexpr char introduction[] = R"(# Options
 
-<!-- Generated: tools/bazel run //tools/node:options_page >tools/docs/options.md -->
+<!-- Generated: tools/bazel run //tools/node:options_page >tools/docs/reference/options.md -->
 
-The Redis node takes its flags from [the command line, the environment or a file](configuration.md). A program that embeds Troupe takes
+The Redis node takes its flags from [the command line, the environment or a file](../redis/configuration.md). A program that embeds Troupe takes
 the same options from [CAF's command line and file](operating.md#options), as `--troupe.NAME`, or sets them in a `member_options`.
 )";
 
@@ -42,7 +42,7 @@ void print_page() {
   for (const auto& section : options::option_table(defaults)) print_section(section);
   auto node = node_program();
   node.options.clear();
-  std::cout << "\n## Only the Redis node\n\n[More on these](configuration.md#flags).\n\n"
+  std::cout << "\n## Only the Redis node\n\n[More on these](../redis/configuration.md#flags).\n\n"
             << "| flag | default | |\n|---|---|---|\n";
   for (const auto& flag : flags_of(node))
     std::cout << "| " << code("--" + flag.name) << " | " << flag.by_default << " | " << flag.help

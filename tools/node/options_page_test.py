@@ -10,8 +10,9 @@ class OptionsPageTest(unittest.TestCase):
 
     def test_the_page_is_current(self):
         made = subprocess.check_output(['tools/node/options_page'], encoding='utf-8')
-        self.assertEqual(pathlib.Path('tools/docs/options.md').read_text('utf-8'), made,
-                         'tools/bazel run //tools/node:options_page >tools/docs/options.md')
+        self.assertEqual(pathlib.Path('tools/docs/reference/options.md').read_text('utf-8'), made,
+                         'tools/bazel run //tools/node:options_page '
+                         '>tools/docs/reference/options.md')
 
 
 if __name__ == '__main__':

@@ -1,4 +1,4 @@
-// What signals do to the process of a node. tools/docs/configuration.md has the table.
+// What signals do to the process of a node. tools/docs/redis/configuration.md has the table.
 //
 // There is one process, so these functions share their state. Thread safe.
 #pragma once

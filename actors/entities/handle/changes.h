@@ -1,4 +1,4 @@
-// The messages of an entity's feed (tools/docs/changes.md).
+// The messages of an entity's feed (tools/docs/reference/changes.md).
 #pragma once
 
 #include <chrono>

@@ -256,14 +256,14 @@ std::vector<option> of_stop(node_config& c) {
 
 std::vector<section> option_table(option_values& values) {
   auto& m = values.member;
-  return {{"Identity and cluster", "formation.md", of_place(m)},
+  return {{"Identity and cluster", "../layers/formation.md", of_place(m)},
           {"Network", "networks.md", of_network(values)},
           {"TLS", "security.md#tls", of_tls(m)},
           {"HTTP and JSON", "http.md", of_api(m.api)},
           {"Timing", "guarantees.md#failover", of_timing(values)},
           {"Limits", "sizing.md", of_limits(m.node.limits)},
           {"Snapshots and the log", "sizing.md#disk", of_snapshots(m.node)},
-          {"Hosts of groups", "groups.md#what-the-groups-share", of_hosts(values)},
+          {"Hosts of groups", "../layers/groups.md#what-the-groups-share", of_hosts(values)},
           {"Stopping", "operating.md#run-until-sigterm", of_stop(m.node)},
           {"Upgrades", "upgrade.md#machine-versions", of_upgrades(values)},
           {"Monitoring and diagnosis", "monitoring.md", of_diagnosis(values)}};

@@ -1,5 +1,5 @@
 // The one table of options. The flags of the Redis node, the options of CAF programs and
-// tools/docs/options.md are derived from it.
+// tools/docs/reference/options.md are derived from it.
 #pragma once
 
 #include <functional>
@@ -27,7 +27,7 @@ struct option_values {
 
 struct section {
   std::string title;
-  std::string page;  // of the manual
+  std::string page;  // of the manual, relative to its reference
   std::vector<option> options;
 };
 

@@ -1,4 +1,4 @@
-// Values of options, as people type them. tools/docs/configuration.md lists the forms.
+// Values of options, as people type them. tools/docs/redis/configuration.md lists the forms.
 #pragma once
 
 #include <optional>

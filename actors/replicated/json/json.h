@@ -1,4 +1,4 @@
-// Values as JSON, by the descriptions of their types. tools/docs/http.md has the forms.
+// Values as JSON, by the descriptions of their types. tools/docs/reference/http.md has the forms.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // What a program declares about its types beside their fields: former names, and removed or
-// required fields. tools/docs/changing-types.md has examples.
+// required fields. tools/docs/reference/changing-types.md has examples.
 #pragma once
 
 #include <concepts>

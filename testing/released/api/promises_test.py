@@ -41,7 +41,7 @@ class Releases(unittest.TestCase):
             self.fail('\n'.join(['restore these (testing/released/api/README.md):', *gone]))
 
     def test_each_is_recorded(self):
-        page = source_tree.read('tools/docs/upgrade.md')
+        page = source_tree.read('tools/docs/reference/upgrade.md')
         released = set(re.findall(r'^\| ([\d.]+) \| [0-9a-f]+ \|', page, re.MULTILINE))
         self.assertIn('0.4.0', released)
         self.assertLessEqual(released, set(promises.recorded()))

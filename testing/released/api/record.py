@@ -27,12 +27,12 @@ NOT_FOR_PROGRAMS = ('architecture', 'contributing', 'glossary', 'upgrade')
 
 
 def manual(root: str) -> str:
-    pages = [Path(root, 'README.md'), *Path(root).glob('tools/docs/*.md')]
+    pages = [Path(root, 'README.md'), *Path(root).glob('tools/docs/**/*.md')]
     return ''.join(page.read_text('utf-8') for page in pages if page.stem not in NOT_FOR_PROGRAMS)
 
 
 def supported_api() -> set[str]:
-    cells = re.findall(r'^\| (`//.*?) \|', source_tree.read('tools/docs/embedding.md'), re.M)
+    cells = re.findall(r'^\| (`//.*?) \|', source_tree.read('tools/docs/layers/embedding.md'), re.M)
     targets = {f'{label}: target' for label in re.findall(r'//[\w/:]+', ' '.join(cells))}
     headers = Headers(source_tree.ROOT, [*api_reference.supported_headers(), *NOT_INCLUDED])
     return targets | headers.promised(DOCUMENTED, promises.is_excepted, manual(source_tree.ROOT))

@@ -1,4 +1,4 @@
-// Commands for hosts of groups (tools/docs/groups.md).
+// Commands for hosts of groups (tools/docs/layers/groups.md).
 #pragma once
 
 #include <span>

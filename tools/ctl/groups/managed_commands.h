@@ -1,4 +1,4 @@
-// Commands for hosts that manage themselves (tools/docs/hosts.md).
+// Commands for hosts that manage themselves (tools/docs/reference/hosts.md).
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// The shop as a service. tools/docs/shop.md shows how to use it.
+// The shop as a service. tools/docs/reference/shop.md shows how to use it.
 #include <string>
 
 #include "tools/examples/shop/first_release.h"

@@ -9,7 +9,7 @@ namespace troupe::redis {
 namespace {
 
 TEST(registry, the_manual_names_each_command) {
-  std::ifstream file("tools/docs/command-list.md");
+  std::ifstream file("tools/docs/redis/command-list.md");
   const std::string manual(std::istreambuf_iterator<char>(file), {});
   for (const kv::command& r : kv::all_commands()) {
     if (r.is_subcommand()) continue;

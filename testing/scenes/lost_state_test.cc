@@ -560,6 +560,19 @@ TEST_P(lost_state_test, the_snapshot_of_a_learner_replaces_those_of_all_voters) 
   expect_all_whole_again(applied);
 }
 
+TEST_P(lost_state_test, a_leader_without_state_removes_no_member) {
+  auto& s = play_with_learners(1, 1);
+  const node_id learner(2);
+  for (const auto id : s.nodes().up()) compact(id);
+  const auto applied = s.applied_at(leader_);
+  s.nodes().kill(learner);
+  damage(leader_);
+  EXPECT_EQ(order(change(kind::remove_nodes, {learner.value})), raft_errc::busy);
+  up_again(learner);
+  expect_all_whole_again(applied);
+  EXPECT_EQ(order(change(kind::remove_nodes, {learner.value})), raft_errc::none) << reply_.why;
+}
+
 INSTANTIATE_TEST_SUITE_P(bytes, lost_state_test, testing::Range<uint64_t>(1, 9));
 
 }  // namespace

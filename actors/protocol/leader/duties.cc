@@ -57,7 +57,7 @@ caf::result<admin_reply> leader::on_admin(const admin_request& m) {
     to.deliver_in(nullptr, std::move(reply));
   };
   const membership_change::activity activity{!gathering_.empty(), static_cast<bool>(transfer()),
-                                             now()};
+                                             now(), relief_.lacks_state()};
   const auto* new_version = std::get_if<switch_version>(&m.command);
   if (std::holds_alternative<abort_change>(m.command)) {
     members_.on_abort(activity, answer);

@@ -55,6 +55,14 @@ std::string membership_change::obstacle_to_settings(const core::membership& goal
              : "none of the voters that would still campaign answers";
 }
 
+// Whether another member that still has its data directory would leave.
+bool membership_change::removes_a_copy(const core::membership& goal) const {
+  return std::ranges::any_of(protocol_.members().nodes(), [&](const auto& member) {
+    const auto id = member.first;
+    return !goal.contains(id) && id != node_.id && !directories_.is_replaced(id);
+  });
+}
+
 bool membership_change::on_order(const change_members& order, activity leader, instant deadline,
                                  const admin_answer& answer) {
   if (auto refused = refusal(order, leader)) {
@@ -68,6 +76,13 @@ bool membership_change::on_order(const change_members& order, activity leader, i
   }
   if (auto why = obstacle_to_settings(*goal, leader.now); !why.empty()) {
     answer({raft_errc::not_allowed, node_.id, {}, std::move(why)});
+    return false;
+  }
+  if (leader.lacks_state && removes_a_copy(*goal)) {
+    answer({raft_errc::busy,
+            node_.id,
+            {},
+            "the leader has no state yet; that member may have the only one"});
     return false;
   }
   begin(*std::move(goal), deadline, answer);

@@ -20,6 +20,7 @@ class membership_change {
     bool has_unsealed_commands = false;
     bool is_transferring = false;
     instant now;
+    bool lacks_state = false;  // it is lost, or not loaded yet
   };
 
   // Says why a node that has caught up must still not become a voter; empty: it may.
@@ -65,6 +66,7 @@ class membership_change {
   };
 
   std::string obstacle_to_settings(const core::membership& goal, instant now) const;
+  bool removes_a_copy(const core::membership& goal) const;
   std::optional<admin_reply> refusal(const change_members& order, activity leader) const;
   void begin(core::membership goal, instant deadline, admin_answer answer);
   void end(raft_errc code, std::string why);

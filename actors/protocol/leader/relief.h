@@ -28,6 +28,9 @@ class relief : leader_part {
 
   bool has_state() const { return !state_.missing; }
   bool can_serve() const { return !space_.is_full() && has_state(); }
+  // Whether the machine is behind the start of the log. A snapshot that it still loads may prove
+  // corrupt.
+  bool lacks_state() const { return node().facts->machine.applied.load() < purged_; }
   // The answer to a write for which there is no space.
   raft_errc why_no_space() const;
   // As in core::transfer_request.

@@ -36,6 +36,7 @@ struct row_set {
   // so a queue would get slower with each row that it has had.
   std::string lowest = {}, highest = {};
 
+  static row_set decode(std::string_view record) { return codec::decode<row_set>(record).value(); }
   std::string prefix(const std::string& owner) const {
     return codec::encode(std::tie(owner, generation));
   }

@@ -18,14 +18,28 @@ constexpr size_t row_access_bytes = 64;
 // Stands for the program's own types, in which the changes are.
 constexpr uint64_t own_layout = UINT64_MAX;
 
-int64_t memory_of_row(const entity_id& record, std::optional<size_t> size) {
-  return size ? static_cast<int64_t>(entity_table::overhead + record.key.size() + *size) : 0;
+std::optional<entity_table::stored> stored_in_change(const std::optional<std::string>& value) {
+  return value ? std::optional(entity_table::stored{own_layout, *value}) : std::nullopt;
 }
 
-absl::StatusOr<std::string> load_row(const shard_store& store, type_hash type,
-                                     const entity_table::stored& row) {
+// The result is valid until the next change.
+std::optional<entity_table::stored> find_changed(const row_changes& changes,
+                                                 const shard_draft& below,
+                                                 const entity_id& record) {
+  const auto own = changes.records.find(record);
+  return own != changes.records.end() ? stored_in_change(own->second) : below.find_record(record);
+}
+
+std::string load_row(row_write& write, const shard_store& store, type_hash type,
+                     const entity_table::stored& row) {
   if (row.layout == own_layout) return std::string(row.bytes);
-  return store.table_of(type)->load(row, store.program().at(type));
+  auto loaded = store.table_of(type)->load(row, store.program().at(type));
+  if (!loaded.ok()) write.refuse_unloadable(std::string(loaded.status().message()));
+  return *std::move(loaded);
+}
+
+int64_t memory_of_row(const entity_id& record, std::string_view row) {
+  return static_cast<int64_t>(entity_table::overhead + record.key.size() + row.size());
 }
 
 }  // namespace
@@ -64,19 +78,9 @@ type_hash row_write::type_of(type_hash row) {
 
 // -- records --------------------------------------------------------------------------------------
 
-std::optional<size_t> row_write::stored_size_of(const entity_id& record) const {
-  if (const auto own = changes_.records.find(record); own != changes_.records.end())
-    return own->second ? std::optional(own->second->size()) : std::nullopt;
-  const auto stored = shard_.find_record(record);
-  return stored ? std::optional(stored->bytes.size()) : std::nullopt;
-}
-
 std::optional<row_set> row_write::set_of(type_hash type) const {
-  const entity_id record{table_of_sets(type), owner_.key};
-  if (const auto own = changes_.records.find(record); own != changes_.records.end())
-    return own->second ? codec::decode<row_set>(*own->second) : std::nullopt;
-  const auto stored = shard_.find_record(record);
-  return stored ? codec::decode<row_set>(stored->bytes) : std::nullopt;
+  const auto stored = find_changed(changes_, shard_, {table_of_sets(type), owner_.key});
+  return stored ? std::optional(row_set::decode(stored->bytes)) : std::nullopt;
 }
 
 void row_write::keep_set(type_hash type, const row_set& set) {
@@ -108,16 +112,10 @@ std::optional<std::string> row_write::get(type_hash type, std::string_view key) 
   const auto set = set_of(type);
   const auto at = ordered(type, key);
   if (!set || !set->may_have(at)) return std::nullopt;
-  const entity_id record{type, set->prefix(owner_.key) + at};
-  std::optional<std::string> row;
-  if (const auto own = changes_.records.find(record); own != changes_.records.end()) {
-    row = own->second;
-  } else if (const auto stored = shard_.find_record(record)) {
-    auto loaded = load_row(shard_.store(), type, *stored);
-    if (!loaded.ok()) refuse_unloadable(std::string(loaded.status().message()));
-    row = *std::move(loaded);
-  }
-  if (row) count_read(row->size());
+  const auto stored = find_changed(changes_, shard_, {type, set->prefix(owner_.key) + at});
+  if (!stored) return std::nullopt;
+  auto row = load_row(*this, shard_.store(), type, *stored);
+  count_read(row.size());
   return row;
 }
 
@@ -131,22 +129,18 @@ void row_write::scan(type_hash type, const encoded_row_range& range, row_sink si
   if (range.from) keys.from = std::max(keys.from, prefix + ordered(type, *range.from));
   if (range.after) keys.from = std::max(keys.from, prefix + ordered(type, *range.after) + '\0');
   if (range.before) keys.before = std::min(keys.before, prefix + ordered(type, *range.before));
-  const auto state_in = [](const std::optional<std::string>& row) {
-    return row ? std::optional(entity_table::stored{own_layout, *row}) : std::nullopt;
-  };
   const auto& key_type = *shard_.program().at(type).key;
   auto left = range.limit;
   std::optional<std::string> first;
   scan_merged(
-      changes_.records, type, keys, state_in,
+      changes_.records, type, keys, stored_in_change,
       [&](entity_table::visitor visit) { shard_.scan_records(type, keys, visit); },
       [&](std::string_view record, const entity_table::stored& stored) {
         if (!first) first = record.substr(prefix.size());
         const auto key = from_ordered_key(key_type, record.substr(prefix.size()));
-        const auto row = load_row(shard_.store(), type, stored);
-        if (!row.ok()) refuse_unloadable(std::string(row.status().message()));
-        count_read(key.size() + row->size());
-        sink(key, *row);
+        const auto row = load_row(*this, shard_.store(), type, stored);
+        count_read(key.size() + row.size());
+        sink(key, row);
         return --left > 0;
       });
   if (first && (range.is_backward ? keys.before == all.before : keys.from == all.from))
@@ -169,8 +163,9 @@ void row_write::put(type_hash type, std::string_view key, std::string row) {
   const auto set = set_of(type).value_or(row_set{shard_.next_generation(type), 0, at, at});
   entity_id record{type, set.prefix(owner_.key) + at};
   count_written(record.key.size() + row.size());
-  const auto before = set.may_have(at) ? stored_size_of(record) : std::nullopt;
-  changes_.growth += memory_of_row(record, row.size()) - memory_of_row(record, before);
+  const auto before = set.may_have(at) ? find_changed(changes_, shard_, record) : std::nullopt;
+  changes_.growth +=
+      memory_of_row(record, row) - (before ? memory_of_row(record, before->bytes) : 0);
   changes_.records[std::move(record)] = std::move(row);
   if (!before)
     keep_set(type,
@@ -182,9 +177,9 @@ bool row_write::erase(type_hash type, std::string_view key) {
   auto set = set_of(type).value_or(row_set());
   entity_id record{type, set.prefix(owner_.key) + at};
   count_written(record.key.size());
-  const auto before = set.may_have(at) ? stored_size_of(record) : std::nullopt;
+  const auto before = set.may_have(at) ? find_changed(changes_, shard_, record) : std::nullopt;
   if (!before) return false;
-  changes_.growth -= memory_of_row(record, before);
+  changes_.growth -= memory_of_row(record, before->bytes);
   changes_.records[std::move(record)] = std::nullopt;
   --set.size;
   keep_set(type, set);

@@ -63,7 +63,6 @@ class row_write {
   row_changes& changes() { return changes_; }
 
  private:
-  std::optional<size_t> stored_size_of(const entity_id& record) const;
   std::optional<row_set> set_of(type_hash type) const;
   void keep_set(type_hash type, const row_set& set);
   std::string ordered(type_hash type, std::string_view key) const;

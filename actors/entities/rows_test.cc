@@ -294,6 +294,12 @@ TEST_F(rows_test, a_scan_of_a_queue_begins_behind_the_rows_that_it_has_lost) {
   EXPECT_EQ(disk_->last_range.from.back(), 50);
 }
 
+TEST_F(rows_test, the_purge_keeps_up_with_a_handler_that_replaces_all_its_rows_again_and_again) {
+  for (int round = 0; round < 20; ++round) change("a", {.clears = true, .puts = numbers(0, 2000)});
+  EXPECT_LT(answer<shard_summary>(shard_request::summary, 0).counts.at("board/row/note"),
+            3 * 2000U);
+}
+
 TEST_F(rows_test, erased_rows_are_gone_at_once_and_their_space_is_freed_in_small_steps) {
   const auto empty = snapshot_bytes();
   change("a", {.puts = numbers(0, 50'000)});
@@ -304,7 +310,7 @@ TEST_F(rows_test, erased_rows_are_gone_at_once_and_their_space_is_freed_in_small
   EXPECT_EQ(change("a", {.puts = {7}, .text = "new"}), "1:");
   EXPECT_EQ(export_all().size(), 2U);
   deploy<1>();
-  EXPECT_GT(finish_due_work(), 50);
+  EXPECT_GT(finish_due_work(), 300);
   EXPECT_EQ(rows_at("a"), "1: 7=new");
   EXPECT_LT(snapshot_bytes(), empty + 200);
 }
@@ -432,10 +438,10 @@ TEST_F(rows_test, an_export_has_a_line_for_each_row_and_its_import_can_be_repeat
   change("c", {.puts = {6}, .text = "z"});
   const auto lines = export_all();
   ASSERT_EQ(lines.size(), 3005U);
-  EXPECT_EQ(lines[3], R"({"type":"board","key":"a","row_type":"note","row_key":-1,)"
+  EXPECT_EQ(lines[1], R"({"type":"board","key":"a","row_type":"note","row_key":-1,)"
                       R"("row":{"text":"x"},"version":0})");
   begin_cluster<1>();
-  EXPECT_THAT(import({lines[3]}).error, HasSubstr("the entity of this row is not stored"));
+  EXPECT_THAT(import({lines[1]}).error, HasSubstr("the entity of this row is not stored"));
   for (const size_t existing : {0, 3005}) {
     const auto result = import(lines);
     EXPECT_EQ(std::tuple(result.taken, result.existing, result.differing.size()),
@@ -446,6 +452,31 @@ TEST_F(rows_test, an_export_has_a_line_for_each_row_and_its_import_can_be_repeat
       answer<std::string>(shard_request::entity,
                           std::pair<std::string, std::string>("board", "bb")),
       HasSubstr(R"("rows":{"note":{"count":1,"first":[{"row_key":5,"row":{"text":"y"}}]}})"));
+}
+
+TEST_F(rows_test, an_export_beside_writes_has_each_row_once_and_after_its_entity) {
+  change("b", {.puts = numbers(0, 3000)});
+  change("d", {.puts = numbers(0, 3000)});
+  std::string text;
+  export_query query{"board"};
+  const auto read_page = [&] {
+    const auto page = answer<exported_page>(shard_request::export_page, query);
+    text += page.lines;
+    query.after = page.last_key;
+    return !page.lines.empty();
+  };
+  read_page();
+  change("a", {.puts = {1}});
+  change("b", {.closes = true});
+  change("c", {.puts = {1}});
+  const size_t of_b = std::ranges::count(text, '\n');
+  while (read_page()) continue;
+  const texts lines = absl::StrSplit(text, '\n', absl::SkipEmpty());
+  EXPECT_EQ(lines.size(), of_b + 2 + 3001);
+  begin_cluster<1>();
+  const auto result = import(lines);
+  EXPECT_EQ(std::tuple(result.taken, result.existing, result.error),
+            std::tuple(lines.size(), 0, ""));
 }
 
 TEST(rows_in_world_test, an_entity_world_has_rows) {

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/entities/leader/row_purge.h"
 #include "actors/entities/leader/task_evaluation.h"
 #include "actors/entities/replica/row_tables.h"
 
@@ -83,8 +82,14 @@ void due_work::run(outcome_maker& maker, incoming_calls& calls) {
   if (outdated != store.content().tables.end() && maker.draft().now() >= next_migration_)
     migrate_some(maker, outdated->first, outdated->second);
   // This comes last, or the migration would put a row that is purged.
-  if (has_erased_rows(store) && maker.take_turn(turns::source::erased_rows))
-    purged_set_ = purge_some_rows(maker, purged_set_);
+  if (has_erased_rows(store) && maker.take_turn(turns::source::erased_rows)) purge_.add_step(maker);
+}
+
+// The pass goes on only if the store then reaches the maker's last entry. Otherwise some of the
+// timers that it has passed have not fired after all.
+void due_work::on_evaluated(const outcome_maker& maker) {
+  valid_at_ = maker.last_number();
+  purge_.on_evaluated(maker.draft());
 }
 
 void due_work::migrate_some(outcome_maker& maker, type_hash type, const entity_table& table) {

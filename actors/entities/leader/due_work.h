@@ -9,6 +9,7 @@
 
 #include "actors/entities/leader/incoming_calls.h"
 #include "actors/entities/leader/outcome_maker.h"
+#include "actors/entities/leader/row_purge.h"
 
 namespace troupe::entity_detail {
 
@@ -20,9 +21,7 @@ class due_work {
   // As machine::due.
   log_time due(const shard_store& store) const;
   void run(outcome_maker& maker, incoming_calls& calls);
-  // The pass goes on only if the store then reaches this outcome_entry::number. Otherwise some of
-  // the timers that it has passed have not fired after all.
-  void on_evaluated(uint64_t last_number) { valid_at_ = last_number; }
+  void on_evaluated(const outcome_maker& maker);
 
  private:
   bool has_pass(const shard_store& store) const {
@@ -37,7 +36,7 @@ class due_work {
   log_time next_pass_;
   uint64_t valid_at_ = 0;
   log_time next_migration_, next_cancelled_;
-  std::string purged_set_;
+  row_purge purge_;
 };
 
 }  // namespace troupe::entity_detail

@@ -8,7 +8,17 @@
 namespace troupe::entity_detail {
 
 bool has_erased_rows(const shard_store& store);
-// Call it at most once in an evaluation. `from` is what it has returned the last time, if anything.
-std::string purge_some_rows(outcome_maker& maker, const std::string& from);
+
+class row_purge {
+ public:
+  // Call it at most once in an evaluation.
+  void add_step(outcome_maker& maker);
+  // The next step also frees as much as this evaluation has put, so that the purge keeps up.
+  void on_evaluated(const shard_draft& draft);
+
+ private:
+  std::string reached_;  // the record of an erased set
+  size_t extra_bytes_ = 0;
+};
 
 }  // namespace troupe::entity_detail

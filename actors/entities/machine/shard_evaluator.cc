@@ -68,7 +68,7 @@ void shard_evaluator::add_outcomes(machine::moment now, frames_view commands, fr
     if (maker.has_decided()) break;
     add_replacement(p, command, into);
   }
-  pass.on_evaluated(maker.last_number());
+  pass.on_evaluated(maker);
   due_work_ = std::move(pass);
 }
 

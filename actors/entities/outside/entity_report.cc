@@ -1,6 +1,8 @@
 #include "actors/entities/outside/entity_report.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "actors/entities/outside/row_report.h"
@@ -164,6 +166,36 @@ absl::StatusOr<std::string> exported_line(const shard_store& store, const entity
   return absl::ResourceExhaustedError("with its timers and tasks it has more than 16 MiB");
 }
 
+// Adds the entity's line, unless `rows_left` says that an earlier page has it, and then rows.
+absl::Status export_entity(const shard_store& store, const entity_id& entity,
+                           std::optional<row_position>& rows_left, std::string& lines) {
+  if (!rows_left) {
+    TROUPE_TRY_LET(const auto line, exported_line(store, entity));
+    absl::StrAppend(&lines, line, "\n");
+  }
+  TROUPE_TRY_LET(auto left, export_rows(store, entity, rows_left.value_or(row_position()), lines));
+  rows_left = std::move(left);
+  return absl::OkStatus();
+}
+
+// Where a page ends. Between entities its text is the key, as in all releases. Within the rows of
+// one, a padding makes it longer than any key.
+struct export_position {
+  static constexpr size_t padding = entity_limits::key_bytes;
+
+  static export_position of(const std::string& last_key) {
+    if (last_key.size() <= padding) return {last_key};
+    return codec::decode<export_position>(last_key.substr(padding)).value_or(export_position());
+  }
+  std::string as_last_key() const {
+    return rows_left ? std::string(padding, '\0') + codec::encode(*this) : key;
+  }
+
+  std::string key;
+  std::optional<row_position> rows_left = {};
+  friend auto inspect(auto& f, export_position& p) { return f(p.key, p.rows_left); }
+};
+
 // Empty at the end. A key that is not stored may still have tasks.
 std::string next_key(const shard_store& store, const entity_id& after, bool with_tasks) {
   const auto stored = store.list(after.type, {.after = after.key, .limit = 1}).keys;
@@ -192,25 +224,25 @@ absl::StatusOr<std::string> report_entity(const shard_store& store, const std::s
       first.set_aside_for(entity).with_count(), "}");
 }
 
+// Rows follow the line of their entity. So an export that runs beside writes has no row without
+// its entity, which an import would refuse.
 absl::StatusOr<exported_page> export_entities(const shard_store& store, const export_query& query) {
-  constexpr size_t full_page = 64 << 10;
-  if (const auto* rows = store.program().find(id_of_name(query.type));
-      rows != nullptr && rows->is_row())
-    return query.has_only_keys ? exported_page()
-                               : export_rows(store, id_of_name(query.type), query.after);
-  TROUPE_TRY_LET(const auto type, store.program().type_named(query.type));
   exported_page page;
-  machine_activity::time_slice slice;
-  for (entity_id at{type, query.after}; page.lines.size() < full_page && !slice.is_over();
-       page.last_key = at.key) {
-    at.key = next_key(store, at, !query.has_only_keys);
+  // ctl asks for each type that the summary counts.
+  if (store.is_table_of_rows(id_of_name(query.type))) return page;
+  TROUPE_TRY_LET(const auto type, store.program().type_named(query.type));
+  auto at = export_position::of(query.after);
+  for (machine_activity::time_slice slice;
+       page.lines.empty() || (page.lines.size() < full_export_page && !slice.is_over());) {
+    if (!at.rows_left) at.key = next_key(store, {type, at.key}, !query.has_only_keys);
     if (at.key.empty()) break;
-    const auto line =
-        query.has_only_keys ? begin_object(store, at) + "}" : exported_line(store, at);
-    if (!line.ok())
+    const entity_id entity{type, at.key};
+    if (query.has_only_keys)
+      absl::StrAppend(&page.lines, begin_object(store, entity), "}\n");
+    else if (const auto added = export_entity(store, entity, at.rows_left, page.lines); !added.ok())
       return absl::FailedPreconditionError(
-          absl::StrCat(query.type, " ", at.key, ": ", line.status().message()));
-    absl::StrAppend(&page.lines, *line, "\n");
+          absl::StrCat(query.type, " ", at.key, ": ", added.message()));
+    page.last_key = at.as_last_key();
   }
   return page;
 }
@@ -244,7 +276,6 @@ shard_summary summarize(const shard_store& store) {
     made.counts[store.program().at(id).name] = table != nullptr ? table->size() : 0;
     if (table != nullptr) made.changes += table->changes().last();
   }
-  // The name of a type of row sorts after that of its owner, so an export has the owners first.
   for (const auto& [rows, owner] : store.row_owners()) {
     const auto count = store.table_of(rows)->size();
     if (const auto* type = store.program().find(rows); type != nullptr && count != 0)

@@ -1,6 +1,8 @@
 #include "actors/entities/outside/row_report.h"
 
+#include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "actors/entities/program/row_keys.h"
@@ -11,11 +13,10 @@
 namespace troupe::entity_detail {
 namespace {
 
-std::optional<row_set> stored_set(const shard_store& store, type_hash type,
-                                  const std::string& owner) {
+row_set stored_set(const shard_store& store, type_hash type, const std::string& owner) {
   const auto* sets = store.table_of(table_of_sets(type));
   const auto found = sets != nullptr ? sets->find(owner) : std::nullopt;
-  return found ? codec::decode<row_set>(found->bytes) : std::nullopt;
+  return found ? row_set::decode(found->bytes) : row_set();
 }
 
 // The row is as the next handler would get it, so it is migrated.
@@ -32,7 +33,7 @@ absl::StatusOr<std::string> members_of_row(const shard_store& store, type_hash t
 absl::StatusOr<std::string> report_set(const shard_store& store, type_hash type,
                                        const std::string& owner) {
   constexpr size_t max_listed = 100, max_bytes = 1 << 20;
-  const auto set = stored_set(store, type, owner).value_or(row_set());
+  const auto set = stored_set(store, type, owner);
   std::string first;
   absl::Status failure;
   size_t count = 0;
@@ -47,6 +48,35 @@ absl::StatusOr<std::string> report_set(const shard_store& store, type_hash type,
   return absl::StrCat(R"({"count":)", set.size, R"(,"first":[)", first, "]}");
 }
 
+// Returns the key of the first row that is left, if any.
+absl::StatusOr<std::optional<std::string>> export_set(const shard_store& store,
+                                                      const entity_id& owner,
+                                                      const row_position& from,
+                                                      std::string& lines) {
+  using codec::json_of_text;
+  std::optional<std::string> left;
+  const auto set = stored_set(store, from.type, owner.key);
+  if (set.size == 0) return left;
+  const auto head = absl::StrCat(R"({"type":)", json_of_text(store.program().at(owner.type).name),
+                                 R"(,"key":)", json_of_text(owner.key), R"(,"row_type":)",
+                                 json_of_text(store.program().at(from.type).names.back()), ",");
+  auto range = set.range(owner.key);
+  range.from = std::max(range.from, set.prefix(owner.key) + from.ordered_key);
+  absl::Status failure;
+  store.table_of(from.type)->scan(range, [&](auto key, const auto& stored) {
+    const auto at = row_address(key).ordered_key;
+    if (lines.size() >= full_export_page) left = at;
+    if (left) return false;
+    const auto members = members_of_row(store, from.type, at, stored);
+    failure = members.status();
+    absl::StrAppend(&lines, head, members.value_or(""), R"(,"version":)",
+                    store.own_version_of(owner.type), "}\n");
+    return failure.ok();
+  });
+  TROUPE_TRY(failure);
+  return left;
+}
+
 }  // namespace
 
 absl::StatusOr<std::string> report_rows(const shard_store& store, const entity_id& owner) {
@@ -59,39 +89,18 @@ absl::StatusOr<std::string> report_rows(const shard_store& store, const entity_i
   return absl::StrCat("{", members, "}");
 }
 
-// It goes from set to set, and so never meets a row that only waits for its purge.
-absl::StatusOr<exported_page> export_rows(const shard_store& store, type_hash type,
-                                          const std::string& after) {
-  using codec::json_of_text;
-  constexpr size_t full_page = 64 << 10;
-  exported_page page;
-  if (store.table_of(type) == nullptr) return page;
-  const auto& own = store.program().at(type);
-  absl::Status failure;
-  const auto add_row = [&](std::string_view key, const entity_table::stored& stored) {
-    const row_address at(key);
-    const auto members = members_of_row(store, type, at.ordered_key, stored);
-    if (!members.ok())
-      failure = absl::FailedPreconditionError(
-          absl::StrCat(own.name, " ", at.owner, ": ", members.status().message()));
-    absl::StrAppend(&page.lines, R"({"type":)", json_of_text(store.program().at(own.owner).name),
-                    R"(,"key":)", json_of_text(at.owner), R"(,"row_type":)",
-                    json_of_text(own.names.back()), ",", members.value_or(""), R"(,"version":)",
-                    store.own_version_of(own.owner), "}\n");
-    page.last_key = key;
-    return failure.ok() && page.lines.size() < full_page;
-  };
-  const row_address last(after);
-  store.table_of(table_of_sets(type))->scan({last.owner}, [&](auto owner, const auto& stored) {
-    const auto set = codec::decode<row_set>(stored.bytes).value();
-    auto rows = set.range(std::string(owner));
-    if (owner == last.owner)
-      rows.from = set.prefix(last.owner) + std::string(last.ordered_key) + '\0';
-    store.table_of(type)->scan(rows, add_row);
-    return failure.ok() && page.lines.size() < full_page;
-  });
-  TROUPE_TRY(failure);
-  return page;
+absl::StatusOr<std::optional<row_position>> export_rows(const shard_store& store,
+                                                        const entity_id& owner,
+                                                        const row_position& from,
+                                                        std::string& lines) {
+  for (const auto& [type, owner_type] : store.row_owners()) {
+    if (type < from.type || owner_type != owner.type || store.program().find(type) == nullptr)
+      continue;
+    TROUPE_TRY_LET(auto left,
+                   export_set(store, owner, type == from.type ? from : row_position{type}, lines));
+    if (left) return row_position{type, *std::move(left)};
+  }
+  return std::nullopt;
 }
 
 }  // namespace troupe::entity_detail

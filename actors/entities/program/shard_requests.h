@@ -177,7 +177,7 @@ struct export_query {
 };
 
 struct exported_page {
-  std::string lines, last_key;  // both are empty at the end
+  std::string lines, last_key;  // no lines: the end. The key is the next query's `after`
   friend auto inspect(auto& f, exported_page& p) { return f(p.lines, p.last_key); }
 };
 

@@ -104,7 +104,10 @@ void shard_draft::add(const row_step& step) {
   last_found_ = {};
   const bool erases = step.state.how == state_change::kind::erased;
   changed_[step.record].state = erases ? std::nullopt : std::optional(step.state.bytes);
-  if (const auto rows = table_of_sets(step.record.type); !erases && store_.is_table_of_rows(rows))
+  if (erases) return;
+  ++put_records_;
+  put_record_bytes_ += step.state.bytes.size();
+  if (const auto rows = table_of_sets(step.record.type); store_.is_table_of_rows(rows))
     ++changed_sets_[rows];
 }
 

@@ -55,6 +55,8 @@ class shard_draft final : public effect_limits {
   const queue_usage& usage() const { return usage_; }
   size_t timer_bytes() const { return timer_bytes_; }
   size_t call_bytes() const { return call_bytes_; }
+  size_t put_records() const { return put_records_; }  // those of row_tables.h
+  size_t put_record_bytes() const { return put_record_bytes_; }
 
   // Its state is whole, and in the table's newest layout.
   void add(const entity_outcome& o);
@@ -75,6 +77,7 @@ class shard_draft final : public effect_limits {
   uint64_t last_id_ = store_.asked().last_id();
   std::map<entity_id, changed_entity> changed_;
   std::map<type_hash, uint64_t> changed_sets_;  // by the type of row: how often a set was put
+  size_t put_records_ = 0, put_record_bytes_ = 0;
   // A write looks its entity up several times.
   mutable std::pair<entity_id, std::optional<entity_table::stored>> last_found_;
   // By the ids that their entities have got.

@@ -1,9 +1,7 @@
 #include <algorithm>
 
-#include "absl/container/flat_hash_set.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "actors/entities/program/shard_requests.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/common/progress.h"
@@ -40,29 +38,6 @@ bool counts_rows(const shard_summaries& all) {
   return false;
 }
 
-// A shard gives its rows after its entities. Without a freeze it may give rows of an entity that
-// was created in between, which no import would take.
-class orphan_filter {
- public:
-  std::string operator()(const std::string& lines) {
-    std::string kept;
-    for (const absl::string_view line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
-      // Both kinds of line begin with the type and the key, in which each quote is escaped.
-      const auto end = std::min(line.find(R"(,"state":)"), line.find(R"(,"row_type":)"));
-      const auto owner = codec::hash_of({line.data(), std::min(end, line.size())});
-      const auto rest = absl::ClippedSubstr(line, end);
-      if (absl::StartsWith(rest, R"(,"state":)") && !absl::StartsWith(rest, R"(,"state":null)"))
-        stored_.insert(owner);
-      if (!absl::StartsWith(rest, R"(,"row_type":)") || stored_.contains(owner))
-        absl::StrAppend(&kept, line, "\n");
-    }
-    return kept;
-  }
-
- private:
-  absl::flat_hash_set<uint64_t> stored_;
-};
-
 // Returns the number of lines.
 absl::StatusOr<uint64_t> export_to(shard_set& shards, const shard_summaries& all,
                                    const line_sink& sink) {
@@ -76,14 +51,9 @@ absl::StatusOr<uint64_t> export_to(shard_set& shards, const shard_summaries& all
     shown.show(bytes, bytes / std::max<uint64_t>(count, 1) * expected);
     return sink(lines);
   };
-  const bool filters = counts_rows(all);
-  for (size_t shard = 0; shard < all.size(); ++shard) {
-    orphan_filter without_orphans;
+  for (size_t shard = 0; shard < all.size(); ++shard)
     for (const auto& [type, n] : all[shard].counts)
-      TROUPE_TRY(read_pages(shards, shard, {type}, [&](const std::string& lines) {
-        return pass_on(filters ? without_orphans(lines) : lines);
-      }));
-  }
+      TROUPE_TRY(read_pages(shards, shard, {type}, pass_on));
   return count;
 }
 

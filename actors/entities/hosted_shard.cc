@@ -27,10 +27,8 @@ class hosted_shard final : public machine {
   hosted_shard(const shard_program& program, std::string group,
                std::shared_ptr<shard_accounting> shared)
       : account_(std::move(shared)),
-        identity_{program, std::move(group), account_.host().metrics, [this] {
-                    return account_.host().memory.make_store(identity_.group,
-                                                             identity_.program.shard_count());
-                  }} {
+        identity_{program, std::move(group), account_.host().metrics,
+                  [this] { return account_.host().memory.make_store(identity_.group); }} {
     use(std::make_unique<request_machine>(
         identity_, log_context{.version = program.machine_versions().oldest}));
   }

@@ -177,7 +177,7 @@ class outcomes_test : public testing::Test {
                                              byte_count memory = MiB(1 << 20)) {
     const auto& program = shard_description<Es...>();
     const auto host = std::make_shared<shard_accounting>(*program.shard);
-    if (disk) host->memory.use_disk(std::move(disk), memory);
+    if (disk) host->memory.use_disk(std::move(disk), program.shard->shard_count(), memory);
     return machine_of_shard(program, "", host);
   }
   template <class... Es>

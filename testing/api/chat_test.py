@@ -133,22 +133,23 @@ class ChatTest(unittest.TestCase):
 
     def test_a_replica_with_damaged_tables_gives_no_wrong_answer_and_repairs_itself(self):
         damaged, other, _ = start(make(self, DISK, MEMORY, DISK))
-        self.fill(other)
+        posts = 3 * POSTS  # more than the block cache holds
+        self.fill(other, last=posts)
         for damage in overwrite, truncate:
             lead(damaged)
             tables = nodes.await_until('tables', lambda: tables_of(damaged), 60)
 
-            # The cache may have the rows, and a compaction may replace a table meanwhile.
+            # A compaction may replace a table meanwhile.
             def is_discarded(damage=damage, database=tables[0].parent):
                 for table in database.glob('*.sst'):
                     with contextlib.suppress(FileNotFoundError):
                         damage(table)
-                self.assert_has_all(other)
+                self.assert_has_all(other, posts)
                 ctl.run(other.raft_port, 'check')
                 return not database.exists()
             nodes.await_until('the end of the damaged database', is_discarded, 120)
             lead(damaged)
-            self.assert_has_all(damaged)
+            self.assert_has_all(damaged, posts)
         self.assertIn('the entities on disk have failed', damaged.log())
         ctl.do(other, 'check')
         ctl.do(other, 'health')

@@ -37,7 +37,7 @@ std::shared_ptr<machine> entity_stores::make_machine(const actor_description& sh
   if (chance_.chance(0.7)) {
     const auto disk = std::make_shared<entity_detail::fake_disk>();
     disk->fails = [this, rate = chance_.one_of(failure_rates)] { return fails(rate); };
-    host->memory.use_disk(disk, chance_.one_of(memories));
+    host->memory.use_disk(disk, shard.shard->shard_count(), chance_.one_of(memories));
     // Such a limit would also refuse timers and calls.
     host->memory.add(/*records=*/0, /*others=*/-(int64_t{1} << 40));
   }

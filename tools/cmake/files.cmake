@@ -482,6 +482,7 @@ set(troupe_library_units
 )
 set(troupe_rocksdb_units
   "actors/entities/store/rocksdb_disk.cc"
+  "actors/entities/store/tombstone_compactor.cc"
   "storage/rocksdb/on_rocksdb.cc
     storage/rocksdb/rocksdb_records.cc
     storage/rocksdb/rocksdb_storage.cc
@@ -710,6 +711,7 @@ set(troupe_headers
   "actors/entities/store/record_database.h"
   "actors/entities/store/record_store.h"
   "actors/entities/store/rocksdb_disk.h"
+  "actors/entities/store/tombstone_compactor.h"
   "actors/entities/tasks/attempt_queue.h"
   "actors/entities/tasks/hosted_worker.h"
   "actors/entities/tasks/open_attempts.h"

@@ -19,7 +19,7 @@ absl::Status entity_store_option::apply(const member_options& options, size_t sh
   std::error_code why;
   const auto dir = is_check ? std::filesystem::temp_directory_path(why).string() : dir_;
   if (why) return absl::InvalidArgumentError("entity-store: TMPDIR: " + why.message());
-  to.use_disk(linked_disk_maker()(dir, shards), options.node.entity_memory);
+  to.use_disk(linked_disk_maker()(dir, shards), shards, options.node.entity_memory);
   return absl::OkStatus();
 }
 

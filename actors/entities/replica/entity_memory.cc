@@ -18,23 +18,25 @@ int64_t default_limit() { return static_cast<int64_t>(memory_of_process() / 3); 
 int64_t memory_of_databases(int64_t limit) { return limit / 8 * 3; }
 int64_t memory_of_stores(int64_t limit) { return limit / 8; }
 
-// What stays free for compactions, the next snapshots, and the log of erasures.
-int64_t reserve_for(int64_t stored) { return (64 << 20) + stored / 4; }
+// What stays free for the log of erasures. A compaction and a snapshot each copy a whole shard.
+int64_t reserve_for(int64_t stored, size_t shards) {
+  return (64 << 20) + stored / 4 + 2 * stored / static_cast<int64_t>(shards);
+}
 
 }  // namespace
 
-void entity_memory::use_disk(std::shared_ptr<record_disk> disk, byte_count given) {
+void entity_memory::use_disk(std::shared_ptr<record_disk> disk, size_t shards, byte_count given) {
   disk_ = std::move(disk);
+  shards_ = shards;
   set_limit(given);
 }
 
 // A full cache is written at once, while the shard waits.
-std::unique_ptr<record_store> entity_memory::make_store(const std::string& group,
-                                                        size_t shards) const {
+std::unique_ptr<record_store> entity_memory::make_store(const std::string& group) const {
   constexpr size_t max_cache_bytes = 2 << 20;
   if (!disk_) return make_memory_store();
   return make_disk_store(disk_, group,
-                         std::min(memory_of_stores(limit_) / shards, max_cache_bytes));
+                         std::min(memory_of_stores(limit_) / shards_, max_cache_bytes));
 }
 
 void entity_memory::watch(const std::string& group, const raft& replica) {
@@ -85,7 +87,7 @@ free_space entity_memory::measure() {
 
 int64_t entity_memory::measure_disk() {
   const auto free = static_cast<int64_t>(std::min<uint64_t>(disk_->free_bytes(), INT64_MAX));
-  const auto left = free - reserve_for(on_disk_);
+  const auto left = free - reserve_for(on_disk_, shards_);
   if (is_disk_full_.exchange(left <= 0) != (left <= 0)) report();
   return left;
 }

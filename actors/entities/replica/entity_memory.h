@@ -24,9 +24,9 @@ struct free_space {
 class entity_memory {
  public:
   // Call it before all else. `given` is node_config::entity_memory.
-  void use_disk(std::shared_ptr<record_disk> disk, byte_count given);
-  // For one of so many shards.
-  std::unique_ptr<record_store> make_store(const std::string& group, size_t shards) const;
+  void use_disk(std::shared_ptr<record_disk> disk, size_t shards, byte_count given);
+  // For one shard.
+  std::unique_ptr<record_store> make_store(const std::string& group) const;
   // Takes the limit from the replica's config. Its status and health then show the host's use.
   void watch(const std::string& group, const raft& replica);
   // `records` are the bytes in the record_store, wherever that is.
@@ -40,6 +40,7 @@ class entity_memory {
   void report();
 
   std::shared_ptr<record_disk> disk_;
+  size_t shards_ = 1;
   std::atomic<int64_t> in_memory_ = 0, reported_ = 0, limit_ = INT64_MAX;
   std::atomic<int64_t> on_disk_ = 0;
   std::atomic<bool> is_disk_full_ = false;

@@ -11,12 +11,13 @@
 #include <rocksdb/cache.h>
 #include <rocksdb/db.h>
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/perf_context.h>
 #include <rocksdb/sst_partitioner.h>
 #include <rocksdb/table.h>
-#include <rocksdb/utilities/table_properties_collectors.h>
 #include <rocksdb/write_batch.h>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/store/tombstone_compactor.h"
 #include "actors/entities_on_disk.h"
 #include "storage/rocksdb/rocksdb_open.h"
 #include "storage/try.h"
@@ -30,7 +31,8 @@ absl::Status status_of_rocksdb(const rocksdb::Status& s) {
 
 class rocksdb_cursor final : public record_database::cursor {
  public:
-  rocksdb_cursor(rocksdb::DB& db, key_range range, bool fills_cache) : range_(std::move(range)) {
+  rocksdb_cursor(rocksdb::DB& db, tombstone_compactor& compactor, key_range range, bool fills_cache)
+      : compactor_(compactor), range_(std::move(range)) {
     rocksdb::ReadOptions o;
     o.iterate_lower_bound = &from_;
     o.iterate_upper_bound = &before_;
@@ -39,6 +41,8 @@ class rocksdb_cursor final : public record_database::cursor {
   }
 
   absl::StatusOr<std::optional<record_database::record>> next() override {
+    const auto& skipped = rocksdb::get_perf_context()->internal_delete_skipped_count;
+    const auto skipped_before = skipped;
     const bool is_first = !std::exchange(has_begun_, true);
     if (is_first && range_.is_backward)
       at_->SeekToLast();
@@ -48,12 +52,14 @@ class rocksdb_cursor final : public record_database::cursor {
       at_->Prev();
     else
       at_->Next();
+    compactor_.on_skipped(skipped - skipped_before);
     TROUPE_TRY(status_of_rocksdb(at_->status()));
     if (!at_->Valid()) return std::nullopt;
     return record_database::record{at_->key().ToStringView(), at_->value().ToStringView()};
   }
 
  private:
+  tombstone_compactor& compactor_;
   const key_range range_;
   const rocksdb::Slice from_{range_.from}, before_{range_.before};
   std::unique_ptr<rocksdb::Iterator> at_;
@@ -64,13 +70,16 @@ class rocksdb_database final : public record_database {
  public:
   explicit rocksdb_database(std::string dir) : dir_(std::move(dir)) {}
   ~rocksdb_database() override {
+    compactor_.reset();
     db_ = nullptr;
     std::error_code ignored;  // the next start removes what is left
     std::filesystem::remove_all(dir_, ignored);
   }
 
   absl::Status open(const rocksdb::Options& o) {
-    return status_of_rocksdb(storage::open_rocksdb_database(o, dir_, db_));
+    TROUPE_TRY(status_of_rocksdb(storage::open_rocksdb_database(o, dir_, db_)));
+    compactor_ = std::make_unique<tombstone_compactor>(*db_);
+    return absl::OkStatus();
   }
 
   absl::StatusOr<std::string> get(std::string_view key) override {
@@ -92,16 +101,19 @@ class rocksdb_database final : public record_database {
                                                          : batch.Put(next->key, next->value)));
       TROUPE_TRY(status_of_rocksdb(db_->Write(o, &batch)));
     }
+    compactor_->on_written(
+        std::ranges::count_if(changes, [](const record& r) { return r.value.empty(); }));
     return absl::OkStatus();
   }
 
   std::unique_ptr<cursor> open_cursor(const key_range& range, bool fills_cache) override {
-    return std::make_unique<rocksdb_cursor>(*db_, range, fills_cache);
+    return std::make_unique<rocksdb_cursor>(*db_, *compactor_, range, fills_cache);
   }
 
  private:
   const std::string dir_;
   std::unique_ptr<rocksdb::DB> db_;
+  std::unique_ptr<tombstone_compactor> compactor_;
 };
 
 // Half of the memory is the block cache, and half is two write buffers for each shard.
@@ -140,6 +152,7 @@ class rocksdb_disk final : public record_disk {
     t.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
     t.partition_filters = true;
     t.pin_l0_filter_and_index_blocks_in_cache = true;
+    t.block_size = 16 << 10;  // a compaction makes a system call for each block
     t.checksum = rocksdb::kXXH3;
     return t;
   }
@@ -153,16 +166,15 @@ class rocksdb_disk final : public record_disk {
     o.max_write_buffer_number = 2;
     o.memtable_whole_key_filtering = true;
     o.memtable_prefix_bloom_size_ratio = 0.02;
-    o.level_compaction_dynamic_level_bytes = true;
+    // The write buffers are small, so compaction by levels would write twice as much.
+    o.compaction_style = rocksdb::kCompactionStyleUniversal;
+    o.compaction_options_universal.size_ratio = 20;
+    o.compaction_options_universal.max_size_amplification_percent = 50;
     o.level0_file_num_compaction_trigger = 8;
-    o.max_bytes_for_level_base = 8 * o.write_buffer_size;
     // A file that had the keys of two maps would overlap all keys between them.
     o.sst_partitioner_factory = rocksdb::NewSstPartitionerFixedPrefixFactory(map_prefix_bytes);
     // The sync of a whole file would hold up those of the log.
     o.bytes_per_sync = 1 << 20;
-    // A scan passes over each erased row until a compaction has removed it.
-    o.table_properties_collector_factories.push_back(
-        rocksdb::NewCompactOnDeletionCollectorFactory(4096, 2048));
     o.max_background_jobs =
         static_cast<int>(std::clamp(std::thread::hardware_concurrency(), 2U, 8U));
     o.max_open_files = 64;

@@ -1,8 +1,11 @@
 // The stores in memory, on the fake disk and on RocksDB, each against a std::map.
+#include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <map>
 #include <random>
+#include <thread>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -120,6 +123,54 @@ TEST(store_test, after_one_failure_not_even_the_cache_answers) {
   disk->fails = [] { return false; };
   EXPECT_THROW(map->find("cached"), machine_storage_failure);
   EXPECT_THROW(store->check(), machine_storage_failure);
+}
+
+class erasure_test : public testing::Test {
+ protected:
+  static constexpr int count = 20'000, record_bytes = 1000;
+
+  erasure_test() {
+    for (int i = 0; i < count; ++i) map_->add(key_of(i), std::string(record_bytes, 'x'));
+  }
+  static std::string key_of(int i) { return std::to_string(count + i); }
+  void erase_first(int erased) {
+    for (int i = 0; i < erased; ++i) map_->remove(key_of(i));
+    map_->begin_reading();  // writes the cache
+  }
+  // A thread of the database's own compacts it.
+  bool shrinks_to(int records, const std::function<void()>& meanwhile) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+    while (bytes_of_tables() > uint64_t{record_bytes} * records) {
+      if (std::chrono::steady_clock::now() > deadline) return false;
+      meanwhile();
+    }
+    return true;
+  }
+  uint64_t bytes_of_tables() const {
+    uint64_t sum = 0;
+    for (const auto& file : std::filesystem::recursive_directory_iterator(dir_)) {
+      std::error_code gone;
+      if (const auto size = file.file_size(gone); !gone && file.path().extension() == ".sst")
+        sum += size;
+    }
+    return sum;
+  }
+
+  const std::string dir_ =
+      new_directory(testing::UnitTest::GetInstance()->current_test_info()->name());
+  const std::unique_ptr<record_store> store_ = store_on_rocksdb(dir_);
+  const std::unique_ptr<record_map> map_ = store_->make_map();
+};
+
+TEST_F(erasure_test, erased_records_leave_the_disk_without_further_writes) {
+  erase_first(count * 9 / 10);
+  EXPECT_TRUE(shrinks_to(count / 3, std::this_thread::yield));
+}
+
+TEST_F(erasure_test, so_do_a_few_that_scans_keep_passing_over) {
+  erase_first(count / 5);
+  EXPECT_TRUE(
+      shrinks_to(count * 9 / 10, [&] { map_->scan({}, [](auto, auto) { return false; }); }));
 }
 
 TEST(store_test, a_damaged_file_is_a_failure_and_never_a_missing_record) {

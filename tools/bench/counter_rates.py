@@ -47,24 +47,33 @@ def cpu_seconds(pids: list[int]) -> float:
     return ticks / os.sysconf('SC_CLK_TCK')
 
 
-def http_rate(connections: int, seconds: int) -> float:
+def http_load(connections: int, seconds: int, lua: str = SCRIPT) -> tuple[float, int]:
+    """Returns the rate and the number of the responses. Exits if a request has failed."""
     with tempfile.NamedTemporaryFile('w', encoding='ascii') as script:
-        script.write(SCRIPT)
+        script.write(lua)
         script.flush()
         report = subprocess.check_output(
             ['wrk', '-t1', f'-c{connections}', f'-d{seconds}s', '--timeout=60s', f'-s{script.name}',
              f'http://{API}'], text=True)
     if 'Non-2xx' in report or 'Socket errors' in report:
         raise SystemExit(report)
-    return float(re.findall(r'Requests/sec: +(\S+)', report)[0])
+    return (float(re.findall(r'Requests/sec: +(\S+)', report)[0]),
+            int(re.findall(r'(\d+) requests in', report)[0]))
+
+
+def http_rate(connections: int, seconds: int) -> float:
+    return http_load(connections, seconds)[0]
+
+
+def counter_commands(program: str) -> list[list[str]]:
+    return [[program, f'--troupe.id={i}', f'--troupe.cluster={CLUSTER}',
+             '--troupe.data-dir=DATA', *([f'--troupe.api-address={API}'] if i == 1 else [])]
+            for i in (1, 2, 3)]
 
 
 def measure_counter(program: str, connections: list[int], seconds: int) -> list[float]:
     """Returns the rates, and then the share of a core that one idle host takes, in per cent."""
-    commands = [[program, f'--troupe.id={i}', f'--troupe.cluster={CLUSTER}',
-                 '--troupe.data-dir=DATA', *([f'--troupe.api-address={API}'] if i == 1 else [])]
-                for i in (1, 2, 3)]
-    with three_processes(commands) as pids:
+    with three_processes(counter_commands(program)) as pids:
         time.sleep(5)  # until the shards exist, and their leaders are spread
         http_rate(64, 1)
         rates = [http_rate(count, seconds) for count in connections]

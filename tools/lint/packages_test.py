@@ -13,7 +13,7 @@ from tools.lint.source_tree import ROOT, read, source_files
 
 # Only manual targets use these. packages.txt or their READMEs say what to install.
 _MANUAL = {'bin/go', 'bin/h2load', 'bin/java', 'bin/llvm-cov-19', 'bin/llvm-profdata-19', 'bin/npm',
-           'bin/clang++-22', 'bin/clang-tidy-22', 'bin/wrk',
+           'bin/clang++-22', 'bin/clang-tidy-22', 'bin/node', 'bin/wrk',
            'dist-packages/celery', 'dist-packages/django', 'dist-packages/limits'}
 # These only look like programs of Debian.
 _NO_PACKAGE = {'bin/accounts', 'bin/inf', 'bin/redis-server', 'bin/troupe-node'}

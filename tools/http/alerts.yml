@@ -47,9 +47,9 @@ groups:
         expr: troupe_data_bytes > 0.9 * (troupe_maxmemory_bytes > 0) unless troupe_eviction_enabled == 1
         annotations:
           cause: >-
-            The data at {{ $labels.instance }} has over 90 % of --maxmemory. At the limit, writes that add data
-            get OOM.
-          action: Delete keys, or raise --maxmemory at every member.
+            The data at {{ $labels.instance }} has over 90 % of --maxmemory or --troupe.entity-memory. At
+            the limit, writes that add data are refused.
+          action: Delete keys or erase entities, or raise that option at every member.
 
       - alert: TroupeDiskSpaceLow
         expr: troupe_disk_free_bytes < sum without (part) (troupe_disk_used_bytes)
@@ -61,6 +61,13 @@ groups:
           action: >-
             Free disk space, or give the node a larger disk. troupe_disk_used_bytes says what takes the
             space.
+
+      - alert: TroupeDiskFillingUp
+        expr: predict_linear(troupe_disk_free_bytes[6h], 86400) < 0
+        for: 1h
+        annotations:
+          cause: At the rate of the last six hours, the disk of {{ $labels.instance }} is full within a day.
+          action: Free disk space, or give the node or host a larger disk.
 
       - alert: TroupeDiskSlow
         expr: histogram_quantile(0.99, rate(troupe_log_sync_seconds_bucket[5m])) > 0.1

@@ -83,6 +83,17 @@ tests:
           - {labels: '{alertname="TroupeLogLinesDropped"}', value: 1}
           - {labels: '{alertname="TroupeVersionsDiffer"}', value: 1}
 
+  - name: the disk of a host of job a fills up within a day, and that of job b within a month
+    interval: 4m
+    input_series:
+      - {series: 'troupe_disk_free_bytes{job="a",instance="1"}', values: '9000000000-50000000x40'}
+      - {series: 'troupe_disk_free_bytes{job="b",instance="1"}', values: '9000000000-1000000x40'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 150m
+        exp_samples:
+          - {labels: '{alertname="TroupeDiskFillingUp",job="a"}', value: 1}
+
   - name: little memory
     interval: 10s
     input_series:

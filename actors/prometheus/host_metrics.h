@@ -1,4 +1,4 @@
-// The metrics of a host of groups, for Prometheus. tools/docs/layers/groups.md lists them.
+// The metrics of a host of groups, for Prometheus. The manual's reference lists them.
 #pragma once
 
 #include <string>

@@ -58,10 +58,11 @@ ABSL_FLAG(
     std::string, if_membership, "",
     "change the membership only if the effective one has this log id, as `members` prints it");
 ABSL_FLAG(bool, yes, false,
-          "`recover` does not ask for confirmation, and `remove-group` removes a shard");
+          "`recover` does not ask for confirmation, `restore` may be partial, and `remove-group` "
+          "removes a shard");
 ABSL_FLAG(bool, stale, false,
-          "`backup` needs no quorum and saves what the node has applied, which may lack "
-          "acknowledged writes");
+          "`backup` and `export` need no quorum and save what the node has applied, which may "
+          "lack acknowledged writes");
 ABSL_FLAG(bool, skip_functions_and_modules, false,
           "`import` leaves out functions and the data of modules, instead of refusing the file");
 ABSL_FLAG(std::string, owner, "",

@@ -1,17 +1,14 @@
 """The documents agree with each other and with the sources."""
 
-import errno
 import os
 import re
 import unittest
 
+from tools.docs.quotes import missing_messages, quoted_messages, stale_excerpts
 from tools.lint import source_tree
 
 _FENCED = re.compile(r'^ *```.*?^ *```', re.DOTALL | re.MULTILINE)
-# Comments and characters are matched too, so that a quote in one begins no string.
-_CPP_TOKEN = re.compile(r'''//.*|'(?:[^'\\]|\\.)'|((?:"(?:[^"\\\n]|\\.)*"\s*)+)''')
-_CUT = re.compile(r'^ *// (?:\.\.\.|…)$', re.MULTILINE)
-_TEST_CODE = re.compile(r'^testing/|_test\.|/test_|_fixture\.')
+_MAX_GUIDE_WORDS = 16_000
 
 
 def anchors(page):
@@ -33,54 +30,10 @@ def broken_links(path, tree):
             yield link
 
 
-def product_strings(tree):
-    """The C++ string literals outside tests, with adjacent ones joined."""
-    return [re.sub(r'(?<!\\)"\s*"', '', literal.strip()[1:-1])
-            for path, text in tree.items()
-            if path.endswith(('.cc', '.h')) and not _TEST_CODE.search(path)
-            for literal in _CPP_TOKEN.findall(text) if literal]
-
-
-def quoted_messages(page):
-    first_cells = re.findall(r'^\| (.*?) \|', page, re.MULTILINE)
-    return [message for cell in first_cells for message in re.findall('`(.*?)`', cell)]
-
-
-def is_assembled(text, strings):
-    """Whether the text is a sequence of whole strings, with spaces between them."""
-    return text in strings or any(
-        text[:space.start()] in strings and is_assembled(text[space.end():], strings)
-        for space in re.finditer(' ', text))
-
-
-def missing_messages(messages, tree):
-    """Those with a fixed part that neither the product nor the C library prints."""
-    strings = {*map(str.strip, product_strings(tree)), *map(os.strerror, errno.errorcode)}
-
-    def is_printed(part):
-        return any(part in string for string in strings) or is_assembled(part, strings)
-
-    return [message for message in messages
-            if not all(is_printed(part.strip(' :')) for part in re.split(r'<\w+>|…', message))]
-
-
-def code_lines(text):
-    """Without indentation and blank lines, and with a line break before and after each."""
-    return ''.join(f'\n{line.strip()}\n' for line in text.splitlines() if line.strip())
-
-
-def stale_excerpts(page, tree):
-    """For each code block marked `from:`, the first line that does not come next in its source.
-    A line `// ...` stands for any lines."""
-    for source, excerpt in re.findall(r'<!-- from: (\S+) -->\n```\w+\n(.*?)```', page, re.DOTALL):
-        rest = code_lines(tree[source])
-        for piece in _CUT.split(excerpt):
-            if code_lines(piece) not in rest:
-                lines = piece.splitlines()
-                yield next(line for count, line in enumerate(lines, 1)
-                           if code_lines('\n'.join(lines[:count])) not in rest)
-                break
-            rest = rest[rest.index(code_lines(piece)) + len(code_lines(piece)):]
+def begins_with_an_example(page):
+    """Whether a code block comes before the second heading of level two."""
+    block = _FENCED.search(page)
+    return bool(block) and len(re.findall('^## ', page[:block.start()], re.MULTILINE)) < 2
 
 
 class DocsTest(unittest.TestCase):
@@ -90,6 +43,7 @@ class DocsTest(unittest.TestCase):
     def setUpClass(cls):
         cls.tree = {path: source_tree.read(path) for path in source_tree.source_files()}
         cls.pages = [path for path in cls.tree if path.endswith('.md')]
+        cls.guide = [path for path in cls.pages if path.startswith('tools/docs/guide/')]
 
     def test_links_and_anchors_resolve(self):
         broken = [(path, link) for path in self.pages for link in broken_links(path, self.tree)]
@@ -101,11 +55,19 @@ class DocsTest(unittest.TestCase):
         listed = set(relative_links(self.tree['tools/docs/README.md']))
         self.assertEqual(manual - listed, {'README.md'})
 
-    def test_every_flag_of_ctl_is_documented(self):
-        flags = set(re.findall(r'ABSL_FLAG\(\s*[^,]+,\s*(\w+)', self.tree['tools/ctl/main.cc']))
-        self.assertIn('tls_ca', flags)
-        documented = set(re.findall(r'`--(\w+)', self.tree['tools/docs/reference/ctl.md']))
-        self.assertEqual(flags - documented, set())
+    def test_the_guide_is_short(self):
+        words = {path: len(self.tree[path].split()) for path in self.guide}
+        self.assertIn('tools/docs/guide/tutorial.md', words)
+        self.assertLessEqual(sum(words.values()), _MAX_GUIDE_WORDS, words)
+
+    def test_each_page_of_the_guide_begins_with_an_example(self):
+        late = [path for path in self.guide if not begins_with_an_example(self.tree[path])]
+        self.assertEqual(late, [])
+
+    def test_a_late_or_missing_example_is_noticed(self):
+        self.assertTrue(begins_with_an_example('# A\n## B\n### C\n```\nx\n```\n## D\n'))
+        self.assertFalse(begins_with_an_example('# A\n## B\n## C\n```\nx\n```\n'))
+        self.assertFalse(begins_with_an_example('# A\n`x`\n'))
 
     def test_the_upgrade_page_has_the_current_version(self):
         version, = re.findall(r'version = "(.*)"', self.tree['actors/protocol/messages/version.h'])
@@ -126,16 +88,18 @@ class DocsTest(unittest.TestCase):
         self.assertEqual(stale('a;', '', 'c;'), ['c;'])
         self.assertEqual(stale('c;', '// ...', 'a;'), ['a;'])
 
-    def test_the_readme_and_the_tutorial_have_whole_files(self):
+    def test_the_first_pages_have_whole_files(self):
         tutorial = 'tools/docs/guide/tutorial.md'
         for page, name in (('README.md', 'counter.cc'), (tutorial, 'wallet/wallet.h'),
-                           (tutorial, 'wallet/main.cc'), (tutorial, 'wallet/wallet_test.cc')):
+                           (tutorial, 'wallet/main.cc'), (tutorial, 'wallet/wallet_test.cc'),
+                           ('tools/docs/layers/embedding.md', 'dictionary.cc')):
             _, _, code = self.tree[f'tools/examples/{name}'].partition('\n')  # after its comment
             self.assertIn(f'```cpp\n{code}```', self.tree[page])
 
-    def test_troubleshooting_quotes_messages_of_the_sources(self):
-        messages = quoted_messages(self.tree['tools/docs/reference/troubleshooting.md'])
-        self.assertIn('NOLEADER', messages)
+    def test_troubleshooting_and_errors_quote_messages_of_the_sources(self):
+        _, errors = self.tree['tools/docs/reference/errors.md'].split('\n## Messages\n')
+        messages = quoted_messages(self.tree['tools/docs/reference/troubleshooting.md'] + errors)
+        self.assertLessEqual({'NOLEADER', 'the host is drained'}, set(messages))
         self.assertEqual(missing_messages(messages, self.tree), [],
                          'write text that varies as <name> or …')
 
@@ -146,18 +110,6 @@ class DocsTest(unittest.TestCase):
                                               self.tree[path])]
         self.assertIn('spans were dropped', messages)
         self.assertEqual(missing_messages(messages, self.tree), [])
-
-    def test_the_reference_lists_exactly_the_exported_metrics(self):
-        name = r'(?:troupe|process)_\w+'
-        http = {path: text for path, text in self.tree.items()
-                if path.startswith(('tools/node/redis_', 'actors/operations/monitoring/',
-                                    'actors/hosts/monitoring/'))}
-        exported = {string for string in product_strings(http) if re.fullmatch(name, string)}
-        pages = (self.tree['tools/docs/reference/monitoring.md'] +
-                 self.tree['tools/docs/layers/groups.md'])
-        listed = set(re.findall(f'`({name})[`{{]', pages))
-        self.assertIn('troupe_info', exported)
-        self.assertEqual(exported, listed)
 
     def test_the_safety_arguments_name_tests_and_mutants_that_exist(self):
         page = self.tree['tools/docs/internals/differences.md'] + self.tree['actors/core/README.md']

@@ -36,6 +36,22 @@ class ExamplesTest(unittest.TestCase):
                     node.communicate(timeout=60)
                     self.assertEqual(node.returncode, 0)
 
+    def test_three_dictionaries_share_a_key_and_have_it_after_a_restart(self):
+        first = nodes.free_ports(3)
+        cluster = ','.join(f'{i}=127.0.0.1:{first + i - 1}' for i in (1, 2, 3))
+        with tempfile.TemporaryDirectory() as dirs:
+            for writes in (True, False):
+                members = [subprocess.Popen(['tools/examples/dictionary', f'--troupe.id={i}',
+                                             f'--troupe.data-dir={dirs}/{i}', f'--troupe.cluster={cluster}'],
+                                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+                           for i in (1, 2, 3)]
+                if writes:
+                    self._ask_until(members[0], 'color=red', 'OK')
+                self.assertEqual(self._ask_until(members[1], 'color', 'red', '(none)'), 'red')
+                for node in members:
+                    node.communicate(timeout=60)
+                    self.assertEqual(node.returncode, 0)
+
     def test_a_tally_goes_on_from_its_snapshot(self):
         with tempfile.TemporaryDirectory() as data:
             command = ['tools/examples/tally', '1', data, f'1=127.0.0.1:{nodes.free_ports()}']
@@ -54,6 +70,13 @@ class ExamplesTest(unittest.TestCase):
             said = node.stdout.readline().strip()
             return said != 'not the leader' and said
         return nodes.await_until(f'an answer to {line}', answer)
+
+    def _ask_until(self, node, line, *results):
+        """Asks again after any error, so the request must be harmless to repeat."""
+        def result():
+            said = self._ask(node, line)
+            return said in results and said
+        return nodes.await_until(f'a result of {line}', result)
 
     def test_it_is_shorter_than_60_lines(self):
         self.assertLess(len(_text(_PROGRAM).splitlines()), 60)

@@ -1,9 +1,10 @@
-"""Runs the commands of the tutorial and of the README's service, and compares their output."""
+"""Runs the commands of the guide and of the README's service, and compares their output."""
 
 import contextlib
 import os
 import pathlib
 import re
+import shlex
 import signal
 import subprocess
 import unittest
@@ -23,7 +24,8 @@ provide() {
   printf '#!/bin/sh\nexec %s "$@"\n' "$BUILT/$2" | install -D /dev/stdin "bazel-bin/$1"
 }
 case "$*" in
-  'run //tools/examples:counter -- '*) exec "$BUILT/examples/counter" "${@:4}" $TUNING ;;
+  'run //tools/examples:'*) exec "$BUILT/examples/${2#*:}" "${@:4}" $TUNING ;;
+  'run //tools/examples/wallet -- '*) exec "$BUILT/examples/wallet/wallet" "${@:4}" $TUNING ;;
   'test //wallet:wallet_test') ;;  # CI runs the original
   'build //wallet' | 'build //wallet //tools:ctl')
     program=wallet/wallet
@@ -43,7 +45,7 @@ def blocks(page, mark):
     return re.findall(f'<!-- {mark} -->\n```sh\n(.*?)```', text, re.DOTALL)
 
 
-class TutorialTest(unittest.TestCase):
+class PageTest(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
@@ -81,6 +83,39 @@ class TutorialTest(unittest.TestCase):
         self.assertTrue(wanted)
         self.assertEqual(re.findall('<<<\n(.*?)\n?>>>', output, re.DOTALL), wanted, ends)
 
+    def check_service(self, page):
+        """Where the page sleeps, this waits for the results of the reads that follow."""
+        server, = blocks(page, 'example: server')
+        client, = blocks(page, 'example: client')
+        address = re.search(r'api-address=(\S+)', server)[1]
+        before, *after = re.split(r'sleep \d+\n', client)
+        waits = ''.join(f'until [[ $({command}) == {shlex.quote(result)} ]]; do sleep 0.2; done\n'
+                        for command, result in _RESULT.findall(''.join(after)))
+        self.check(f'{server.strip()} &\n'
+                   f'until curl -fso /dev/null {address}/openapi.json; do\n'
+                   f'  kill -0 $!; sleep 0.2\ndone\n{before}{waits}{"".join(after)}')
+
+
+class GuideTest(PageTest):
+
+    def test_entities(self):
+        self.check_service('tools/docs/guide/entities.md')
+
+    def test_rows(self):
+        self.check_service('tools/docs/guide/rows.md')
+
+    def test_tasks(self):
+        self.check_service('tools/docs/guide/tasks.md')
+
+    def test_workflows(self):
+        self.check_service('tools/docs/guide/workflows.md')
+
+    def test_http(self):
+        self.check_service('tools/docs/guide/http.md')
+
+
+class TutorialTest(PageTest):
+
     def test_the_tutorial(self):
         page = 'tools/docs/guide/tutorial.md'
         commands = blocks(page, 'run: shell')
@@ -89,12 +124,7 @@ class TutorialTest(unittest.TestCase):
         self.check(re.sub(r'(; wait .*)', r'\1 || (($? == 137 || $? == 143))', ''.join(commands)))
 
     def test_the_service_of_the_readme(self):
-        server, = blocks('README.md', 'example: server')
-        client, = blocks('README.md', 'example: client')
-        address = re.search(r'api-address=(\S+)', server)[1]
-        self.check(f'{server.strip()} &\n'
-                   f'until curl -fso /dev/null {address}/openapi.json; do\n'
-                   f'  kill -0 $!; sleep 0.2\ndone\n{client}')
+        self.check_service('README.md')
 
     def test_a_wrong_result_and_a_failed_command_are_noticed(self):
         self.check('echo hello  # hello')

@@ -23,7 +23,7 @@ DOCUMENTED = (
 # These define types that the supported headers only declare.
 NOT_INCLUDED = ('actors/command_format.h',)
 # These pages name internals.
-NOT_FOR_PROGRAMS = ('architecture', 'contributing', 'glossary', 'upgrade')
+NOT_FOR_PROGRAMS = ('architecture', 'contributing', 'glossary', 'older-releases', 'upgrade')
 
 
 def manual(root: str) -> str:

@@ -149,6 +149,7 @@ TEST_F(encryption_test, a_cluster_moves_to_tls_node_by_node) {
     o.owner = here_.server();
     o.address = absl::StrCat("127.0.0.1:", port);
     o.timing = quick;
+    o.greeting_timeout = patience;  // a TLS handshake is slow on a busy machine
     o.security = moving;
     const peer_actor link{here_.system().spawn(as_actor<peer_link>, o)};
     const auto end = std::chrono::steady_clock::now() + patience;

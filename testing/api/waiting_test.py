@@ -142,7 +142,9 @@ class WaitingTest(unittest.TestCase):
     def test_requests_for_one_run_get_its_result_and_so_do_the_feed_and_the_listing(self):
         three = start(self, 3)
         purchase = {'customer': 'ann', 'card': 'good'}
-        cursor = get(three[2], '/order/read_changes')[2]['cursor']
+        # The feed answers 503 while a shard cannot be read.
+        cursor = nodes.await_until(
+            'the feed', lambda: get(three[2], '/order/read_changes')[2].get('cursor'), 60)
         feed = send(three[2], f'/order/read_changes?cursor={cursor}', Prefer='wait=50')
         self.addCleanup(feed.close)
         restock(three[0])

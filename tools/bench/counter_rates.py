@@ -14,6 +14,8 @@ import tempfile
 import time
 from collections.abc import Iterator
 
+from tools.bench.wrk_report import rate_and_count
+
 COUNTER = 'tools/examples/counter'
 NODE = 'tools/node/node'
 API = '127.0.0.1:7380'
@@ -55,10 +57,7 @@ def http_load(connections: int, seconds: int, lua: str = SCRIPT) -> tuple[float,
         report = subprocess.check_output(
             ['wrk', '-t1', f'-c{connections}', f'-d{seconds}s', '--timeout=60s', f'-s{script.name}',
              f'http://{API}'], text=True)
-    if 'Non-2xx' in report or 'Socket errors' in report:
-        raise SystemExit(report)
-    return (float(re.findall(r'Requests/sec: +(\S+)', report)[0]),
-            int(re.findall(r'(\d+) requests in', report)[0]))
+    return rate_and_count(report)
 
 
 def http_rate(connections: int, seconds: int) -> float:

@@ -5,13 +5,14 @@ Three hosts use the ports 7361 to 7364. Both clients keep 1,024 writes to 10,000
 import argparse
 import contextlib
 import pathlib
-import re
 import resource
 import statistics
 import subprocess
 import tempfile
 import time
 import uuid
+
+from tools.bench.wrk_report import rate_and_count
 
 SERVICE = 'tools/bench/entity_service'
 ADDRESSES = [f'127.0.0.1:{port}' for port in (7361, 7362, 7363)]
@@ -49,9 +50,7 @@ def http_rate(script: pathlib.Path, seconds: int, with_keys: bool) -> float:
     report = subprocess.check_output(
         ['wrk', '-t1', '-c1024', f'-d{seconds}s', '--timeout=60s', f'-s{script}', f'http://{API}',
          *([uuid.uuid4().hex] if with_keys else [])], text=True)
-    if 'Non-2xx' in report or 'Socket errors' in report:
-        raise SystemExit(report)
-    return float(re.findall(r'Requests/sec: +(\S+)', report)[0])
+    return rate_and_count(report)[0]
 
 
 def resident_mib(pid: int) -> int:

@@ -14,6 +14,8 @@ import uuid
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from tools.bench.wrk_report import rate_and_count
+
 PROGRAM = 'tools/bench/stored_service'
 CTL = 'tools/ctl/ctl'
 SCRIPT = r"""
@@ -99,10 +101,8 @@ class Cluster:
     def load(self, path: str, body: str, connections: int, seconds: int) -> tuple[int, float]:
         """Returns the number of requests, and their rate."""
         report = self.start_load(path, body, connections, seconds).communicate()[0]
-        if 'Non-2xx' in report or 'Socket errors' in report:
-            raise SystemExit(report)
-        return (int(re.findall(r'(\d+) requests in', report)[0]),
-                float(re.findall(r'Requests/sec: +(\S+)', report)[0]))
+        rate, count = rate_and_count(report)
+        return count, rate
 
 
 def call_over(connection: http.client.HTTPConnection, path: str, body: object = None) -> Any:

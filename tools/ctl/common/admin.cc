@@ -72,8 +72,9 @@ std::optional<log_index> confirmed_index(session& s) {
 
 std::optional<admin_reply> ask_cluster(session& s, admin_command command) {
   const admin_request request{request_id(1), std::move(command), s.chosen.patience};
-  return ask_until_led(
-      s, [&] { return s.node.ask<admin_reply>(request, s.chosen.patience + answer_takes); });
+  return ask_until(
+      s, [&] { return s.node.ask<admin_reply>(request, s.chosen.patience + answer_takes); },
+      [](const auto& reply) { return !reply || !lacks_leader(reply->code); });
 }
 
 exit_code refuse_without_leader(session& s) {

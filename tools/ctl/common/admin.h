@@ -41,19 +41,17 @@ auto ask_until(const session& s, Ask ask, Good good) {
   }
 }
 
-// Asks again while there is no leader or the leader has no quorum: nothing has happened then, and
-// an election may be under way.
-template <class Ask>
-auto ask_until_led(const session& s, Ask ask) {
-  return ask_until(s, ask, [](const auto& answer) {
-    return !answer ||
-           (answer->code != raft_errc::not_leader && answer->code != raft_errc::quorum_lost);
-  });
+// Nothing has happened then, and an election may be under way.
+inline bool lacks_leader(raft_errc code) {
+  return code == raft_errc::not_leader || code == raft_errc::quorum_lost;
 }
 
-// `request` is a `propose` or a `read`.
+// `request` is a `propose` or a `read`. It is repeated while there is no leader, or a busy one has
+// done nothing, as during a transfer of the leadership.
 std::optional<outcome> ask_for_outcome(session& s, const auto& request) {
-  return ask_until_led(s, [&] { return s.node.ask<outcome>(request, s.chosen.patience); });
+  return ask_until(
+      s, [&] { return s.node.ask<outcome>(request, s.chosen.patience); },
+      [](const auto& o) { return !o || !(lacks_leader(o->code) || o->code == raft_errc::busy); });
 }
 
 inline constexpr const char* no_status =

@@ -37,13 +37,8 @@ std::optional<outcome> shard_set::attempt(size_t shard, const own_entry& request
     if (auto opened = session_at(*given_, found_, name); opened.ok())
       at.emplace(*std::move(opened));
   if (!at) return std::nullopt;
-  const auto ask = [&] {
-    return is_shard_command(request) ? ask_for_outcome(*at, propose{{}, only(request)})
-                                     : ask_for_outcome(*at, read{{}, only(request)});
-  };
-  // A busy leader has done nothing, as during the transfers that follow the loss of a host.
-  return ask_until(*at, ask,
-                   [](const auto& answer) { return !answer || answer->code != raft_errc::busy; });
+  return is_shard_command(request) ? ask_for_outcome(*at, propose{{}, only(request)})
+                                   : ask_for_outcome(*at, read{{}, only(request)});
 }
 
 // The host that ctl has asked so far may be the one that has failed.

@@ -12,7 +12,8 @@
 namespace troupe {
 namespace {
 
-constexpr byte_count gap_slice = MiB(4);
+// What a replay reads at a time. After a start, all groups of a host replay together.
+constexpr byte_count gap_slice = MiB(1);
 // How long queries are answered before other messages have their turn.
 constexpr auto query_slice = std::chrono::milliseconds(5);
 constexpr size_t max_visits = 1024;

@@ -286,6 +286,21 @@ TEST_F(rows_test, a_request_reads_as_much_beside_many_rows_as_beside_few) {
   EXPECT_LE(cost("many"), cost("few") + 3);
 }
 
+TEST_F(rows_test, a_leader_and_a_follower_read_the_records_of_a_batch_together) {
+  const auto leaders_disk = std::make_shared<fake_disk>();
+  ASSERT_EQ(restart_as(machine_on<board<1>>(leaders_disk, MiB(1)), leader_), absl::OkStatus());
+  texts batch;
+  for (int i = 0; i < 30; ++i) batch.push_back(entry(std::to_string(i), {.puts = {1}}));
+  change_all(batch);
+  change("pushes the others out of the cache", {.puts = numbers(0, 1000)});
+  leaders_disk->lookups = disk_->lookups = 0;
+  const auto outcomes = evaluate(batch);
+  // A handler finds its set and its row by itself.
+  EXPECT_LT(leaders_disk->lookups, 2 * batch.size() + 10);
+  apply(outcomes);
+  EXPECT_LT(disk_->lookups, 10U);
+}
+
 TEST_F(rows_test, a_scan_of_a_queue_begins_behind_the_rows_that_it_has_lost) {
   change("a", {.puts = numbers(0, 100)});
   change_all({entry("a", {.erases = numbers(0, 50)}, {.limit = 1})});
@@ -298,6 +313,21 @@ TEST_F(rows_test, the_purge_keeps_up_with_a_handler_that_replaces_all_its_rows_a
   for (int round = 0; round < 20; ++round) change("a", {.clears = true, .puts = numbers(0, 2000)});
   EXPECT_LT(answer<shard_summary>(shard_request::summary, 0).counts.at("board/row/note"),
             3 * 2000U);
+}
+
+TEST_F(rows_test, the_purge_pauses_between_its_steps_although_writes_go_on) {
+  const auto rows_left = [&] {
+    return answer<shard_summary>(shard_request::summary, 0).counts.at("board/row/note");
+  };
+  change("a", {.puts = numbers(0, 1000)});
+  change("a", {.closes = true});
+  pass(1);
+  const auto after_one_step = rows_left();
+  EXPECT_LT(after_one_step, 1000U);
+  now_ += 1;
+  change("b", {});
+  EXPECT_GT(leader_->due(), now_ + 1);
+  EXPECT_EQ(rows_left(), after_one_step);
 }
 
 TEST_F(rows_test, erased_rows_are_gone_at_once_and_their_space_is_freed_in_small_steps) {

@@ -54,7 +54,7 @@ log_time due_work::due(const shard_store& store) const {
   const auto consider = [&first](log_time at) { first = earlier_of(first, at); };
   for (const auto& [type, table] : store.content().tables)
     if (needs_migration(store, type, table)) consider(std::max(now.next(), next_migration_));
-  if (has_erased_rows(store)) consider(now.next());
+  if (has_erased_rows(store)) consider(std::max(now.next(), purge_.next_step()));
   if (const auto& calls = store.content().set_aside.by_time(); !calls.empty())
     consider(log_time(calls.begin()->first));
   if (store.content().tasks.cancelled() != 0) consider(std::max(now.next(), next_cancelled_));

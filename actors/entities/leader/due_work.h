@@ -4,7 +4,6 @@
 #pragma once
 
 #include <set>
-#include <string>
 #include <utility>
 
 #include "actors/entities/leader/incoming_calls.h"

@@ -42,6 +42,13 @@ int64_t growth_of_calls(const entity_outcome& o) {
   return growth;
 }
 
+// A patch is possible only against bytes that all replicas have.
+std::optional<state_change> patch_against(const std::optional<entity_table::stored>& before,
+                                          const state_change& whole) {
+  if (!before || before->layout == entity_table::computed_layout) return std::nullopt;
+  return make_patch(before->bytes, whole.bytes);
+}
+
 std::string key_of_owner(const shard_program& program, const entity_id& entity_or_row) {
   const auto& [type, key] = entity_or_row;
   return program.at(type).is_row() ? row_address(key).owner : key;
@@ -253,17 +260,13 @@ absl::Status outcome_maker::add_migrated(const entity_id& entity) {
   return absl::OkStatus();
 }
 
-// A patch is possible only against bytes that all replicas have.
 void outcome_maker::add_outcome(entity_outcome&& o) {
   TROUPE_CHECK(o.state.how <= state_change::kind::whole, "the draft gets whole states");
   if (o.erases())
     for (const auto& [rows, owner] : draft_.store().row_owners())
       if (owner == o.entity.type) clear_rows(rows, o.entity);
-  std::optional<state_change> patch;
-  const auto before =
-      o.state.how == state_change::kind::whole ? draft_.find(o.entity) : std::nullopt;
-  if (before && before->layout != entity_table::computed_layout)
-    patch = make_patch(before->bytes, o.state.bytes);
+  const bool is_whole = o.state.how == state_change::kind::whole;
+  auto patch = is_whole ? patch_against(draft_.find(o.entity), o.state) : std::nullopt;
   draft_.add(o);
   entry_bytes_ += size_of_outcome(o);
   if (patch) o.state = *std::move(patch);
@@ -277,10 +280,8 @@ void outcome_maker::add_record(entity_id record, std::optional<std::string> valu
   entry_bytes_ += logged_size_of(record, value);
   row_step step{std::move(record), {state_change::kind::erased}};
   if (value) step.state = {state_change::kind::whole, *std::move(value)};
-  std::optional<state_change> patch;
-  if (step.state.bytes.size() >= min_patched)
-    if (const auto before = draft_.find_record(step.record))
-      patch = make_patch(before->bytes, step.state.bytes);
+  const bool is_large = step.state.bytes.size() >= min_patched;
+  auto patch = is_large ? patch_against(draft_.find_record(step.record), step.state) : std::nullopt;
   draft_.add(step);
   if (patch) step.state = *std::move(patch);
   add_step(std::move(step));

@@ -11,6 +11,8 @@ namespace {
 
 // A write may wait for a step. On a disk, a row costs about as much as 1 KiB of its bytes.
 constexpr size_t purged_bytes_per_step = 128 << 10, purged_bytes_per_row = 1 << 10;
+// Steps without a pause would take all the time of the shard, and delay each write.
+constexpr uint64_t step_interval_ms = 10;
 
 }  // namespace
 
@@ -22,6 +24,8 @@ bool has_erased_rows(const shard_store& store) {
 // Each set remembers how far its purge has come, and the leader which set it has reached. On a
 // disk, a scan from the beginning would pass over the traces of all that is gone.
 void row_purge::add_step(outcome_maker& maker) {
+  if (maker.draft().now() < next_step_ && extra_bytes_ < purged_bytes_per_step) return;
+  next_step_ = maker.draft().now() + step_interval_ms;
   const auto max_bytes = purged_bytes_per_step + std::exchange(extra_bytes_, 0);
   const auto& store = maker.draft().store();
   const key_range sets{std::exchange(reached_, "")};

@@ -6,6 +6,7 @@
 #include "actors/entities/leader/attempt_evaluation.h"
 #include "actors/entities/leader/evaluation.h"
 #include "actors/entities/leader/task_evaluation.h"
+#include "actors/entities/machine/batch_prefetch.h"
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/outside/entity_import.h"
 #include "proto/check.h"
@@ -56,6 +57,7 @@ void shard_evaluator::prepare_encoder(std::string_view members) {
 
 // Adds the work that was due, and then a replacement for each command. It stops at a decision.
 void shard_evaluator::add_outcomes(machine::moment now, frames_view commands, frames& into) {
+  prefetch_for_requests(store_, commands);
   outcome_maker maker(store_, *encoder_, turns_, now, memory_.measure());
   // The pass is taken out, so that the next one starts afresh after an exception.
   auto pass = std::exchange(due_work_, {});

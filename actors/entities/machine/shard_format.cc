@@ -85,6 +85,11 @@ command_format::release_review shard_format::review_state(machine& loaded) const
   return {{"its runs cannot be replayed: " + to_text(why)}};
 }
 
+bool has_outcomes_of_leader(const own_entry& entry) {
+  return shard_request_in(entry) == shard_request::outcomes &&
+         entry.approved_for >= last_version_without_barrier;
+}
+
 std::optional<std::string_view> members_in(frames_view commands) {
   const auto own = commands.size() >= opening_size ? own_entry_in(*commands.begin()) : std::nullopt;
   if (!own || shard_request_in(*own) != shard_request::members) return std::nullopt;

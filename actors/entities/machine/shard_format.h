@@ -6,6 +6,7 @@
 
 #include "actors/replicated/agreement/actor_format.h"
 #include "actors/replicated/types/agreed_types.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace troupe::entity_detail {
 
@@ -18,6 +19,9 @@ class shard_format : public actor_format {
   std::string_view privileged_command(std::string_view command) const override;
   release_review review_state(machine& loaded) const override;
 };
+
+// Only a leader approves an entry, so no client can forge an outcome.
+bool has_outcomes_of_leader(const own_entry& entry);
 
 inline constexpr uint32_t opening_size = 2;
 

@@ -4,6 +4,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/entities/machine/batch_prefetch.h"
+#include "actors/entities/machine/shard_format.h"
 #include "actors/entities/outside/shard_queries.h"
 #include "actors/entities/replica/shard_snapshot.h"
 #include "actors/replicated/actor_snapshot.h"
@@ -26,6 +28,11 @@ bool has_retired_effect(const outcome_entry::step& step) {
 
 // -- commands -------------------------------------------------------------------------------------
 
+void shard_machine::apply(log_index first, frames_view commands, frames& results) {
+  prefetch_for_outcomes(store_, commands);
+  library_machine::apply(first, commands, results);
+}
+
 void shard_machine::set_time(log_time now) {
   library_machine::set_time(now);
   for (auto& [type, table] : store_.content().tables) table.changes().expire(now);
@@ -37,8 +44,7 @@ void shard_machine::apply_request(const message_entry& /*entry*/) {
 
 void shard_machine::apply_own(const own_entry& entry) {
   if (shard_request_in(entry) == shard_request::outcomes) {
-    // Only a leader approves an entry, so no client can forge an outcome.
-    if (entry.approved_for >= last_version_without_barrier) apply_outcomes(entry.payload);
+    if (has_outcomes_of_leader(entry)) apply_outcomes(entry.payload);
   } else if (entry.has_envelope()) {
     if (apply_envelope(entry)) throw std::runtime_error("a log of outcomes has a call or response");
   } else {

@@ -21,6 +21,7 @@ class shard_machine final : public library_machine {
   void set_state(library_state library, shard_content content, log_index last);
   const shard_store& store() const { return store_; }
 
+  void apply(log_index first, frames_view commands, frames& results) override;
   void evaluate(moment now, frames_view commands, frames& replacements) override {
     evaluator_.evaluate(now, commands, replacements);
   }

@@ -23,6 +23,12 @@ std::optional<entity_table::stored> entity_table::find(const std::string& key) c
   return state;
 }
 
+// Large records would push each other out of the cache, and cost more to copy than to find.
+void entity_table::prefetch(std::span<const std::string> keys) const {
+  constexpr size_t large_record_bytes = 4 << 10;
+  if (bytes_ < size_ * large_record_bytes) states_->prefetch(keys);
+}
+
 void entity_table::scan(const key_range& range, visitor visit) const {
   if (size_ == 0) return;
   states_->scan(range, [&](auto key, auto value) { return visit(key, unpack(value)); });

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,7 @@ class entity_table {
 
   size_t size() const { return size_; }
   std::optional<stored> find(const std::string& key) const;
+  void prefetch(std::span<const std::string> keys) const;
   void scan(const key_range& range, visitor visit) const;
   // The first key from this one on; empty if there is none.
   std::string first_key_from(std::string key) const;

@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -31,9 +33,25 @@ class cached_database {
     if (const auto found = unchanged_.find(key); found != unchanged_.end()) return found->second;
     if (!database_) return nullptr;
     auto value = share(wait_for([&] { return database_->get(key); }));
-    unchanged_.emplace(key, value);
-    count(size_of(key, value));
+    remember(key, value);
     return value;
+  }
+
+  // It reads only the first few that are missing, since more might leave the cache before their
+  // use.
+  void prefetch(const std::string& prefix, std::span<const std::string> keys) {
+    constexpr size_t max_keys = 64;
+    check();
+    std::vector<std::string> missing;
+    for (const auto& rest : keys) {
+      auto key = prefix + rest;
+      if (changed_.contains(key) || unchanged_.contains(key)) continue;
+      if (std::ranges::count(missing, key) == 0) missing.push_back(std::move(key));
+      if (missing.size() == max_keys) break;
+    }
+    if (!database_ || missing.empty()) return;
+    auto values = wait_for([&] { return database_->get_all(missing); });
+    for (size_t i = 0; i < missing.size(); ++i) remember(missing[i], share(std::move(values[i])));
   }
 
   // An empty value erases. `is_new` says that there is no such record yet.
@@ -91,6 +109,11 @@ class cached_database {
     check();
   }
 
+  void remember(const std::string& key, const shared_value& value) {
+    unchanged_.emplace(key, value);
+    count(size_of(key, value));
+  }
+
   // A full cache starts again empty. The records that are hot come back from the database's own
   // buffers, so that costs less than to keep them in order of use.
   void count(size_t bytes) {
@@ -132,6 +155,10 @@ class disk_map final : public record_map {
   std::optional<record_value> find(const std::string& key) const override {
     const auto value = database_->get(prefix_ + key);
     return value ? std::optional(record_value{*value, value}) : std::nullopt;
+  }
+
+  void prefetch(std::span<const std::string> keys) const override {
+    database_->prefetch(prefix_, keys);
   }
 
   void scan(const key_range& range, visitor visit) const override {

@@ -5,9 +5,11 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/cow_map.h"
 #include "actors/entities/store/record_database.h"
+#include "storage/try.h"
 
 namespace troupe::entity_detail {
 
@@ -18,6 +20,7 @@ class fake_disk final : public record_disk {
   std::function<bool()> fails = [] { return false; };
   uint64_t free = UINT64_MAX;
   uint64_t records_read = 0;
+  uint64_t lookups = 0;  // of one key or several
   key_range last_range;  // of a cursor
 
   absl::StatusOr<std::unique_ptr<record_database>> create(const std::string& /*group*/) override {
@@ -62,10 +65,19 @@ class fake_disk final : public record_disk {
     explicit database(fake_disk& disk) : disk_(disk) {}
 
     absl::StatusOr<std::string> get(std::string_view key) override {
+      TROUPE_TRY_LET(auto values, get_all(std::vector{std::string(key)}));
+      return std::move(values.front());
+    }
+    absl::StatusOr<std::vector<std::string>> get_all(std::span<const std::string> keys) override {
       if (disk_.fails()) return failure();
-      ++disk_.records_read;
-      const auto found = records_.find(std::string(key));
-      return found != records_.end() ? found->second : "";
+      ++disk_.lookups;
+      disk_.records_read += keys.size();
+      std::vector<std::string> values;
+      for (const auto& key : keys) {
+        const auto found = records_.find(key);
+        values.push_back(found != records_.end() ? found->second : "");
+      }
+      return values;
     }
     absl::Status write(std::span<const record> changes) override {
       if (disk_.fails()) return failure();

@@ -13,6 +13,8 @@ class memory_map final : public record_map {
     return found != records_.end() ? std::optional(record_value{found->second}) : std::nullopt;
   }
 
+  void prefetch(std::span<const std::string> /*keys*/) const override {}
+
   void scan(const key_range& range, visitor visit) const override {
     if (range.is_backward) {
       for (auto r = records_.last_below(range.before);

@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "actors/entities/store/record_store.h"
@@ -35,6 +36,8 @@ class record_database {
 
   // Empty if there is no such record.
   virtual absl::StatusOr<std::string> get(std::string_view key) = 0;
+  // The same for several keys, at less cost.
+  virtual absl::StatusOr<std::vector<std::string>> get_all(std::span<const std::string> keys) = 0;
   // The keys ascend. An empty value erases.
   virtual absl::Status write(std::span<const record> changes) = 0;
   // The range has an end. What a pass over a whole table reads is not worth caching.

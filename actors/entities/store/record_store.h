@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -40,6 +41,8 @@ class record_map {
   virtual ~record_map() = default;
 
   virtual std::optional<record_value> find(const std::string& key) const = 0;
+  // A hint that these keys are needed next.
+  virtual void prefetch(std::span<const std::string> keys) const = 0;
   // A backward range must have an end.
   virtual void scan(const key_range& range, visitor visit) const = 0;
   // Reads the records as they are now, while the map goes on changing.

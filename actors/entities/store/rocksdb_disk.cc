@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include <rocksdb/cache.h>
 #include <rocksdb/db.h>
@@ -89,6 +90,21 @@ class rocksdb_database final : public record_database {
     return value;
   }
 
+  absl::StatusOr<std::vector<std::string>> get_all(std::span<const std::string> keys) override {
+    const std::vector<rocksdb::Slice> wanted(keys.begin(), keys.end());
+    std::vector<rocksdb::PinnableSlice> values(keys.size());
+    std::vector<rocksdb::Status> found(keys.size());
+    db_->MultiGet({}, db_->DefaultColumnFamily(), keys.size(), wanted.data(), values.data(),
+                  found.data());
+    std::vector<std::string> all(keys.size());
+    for (size_t i = 0; i < keys.size(); ++i) {
+      if (found[i].IsNotFound()) continue;
+      TROUPE_TRY(status_of_rocksdb(found[i]));
+      all[i] = values[i].ToString();
+    }
+    return all;
+  }
+
   // A write buffer takes a whole batch, however far that exceeds its size.
   absl::Status write(std::span<const record> changes) override {
     constexpr size_t full_batch = 64 << 10;
@@ -152,7 +168,6 @@ class rocksdb_disk final : public record_disk {
     t.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
     t.partition_filters = true;
     t.pin_l0_filter_and_index_blocks_in_cache = true;
-    t.block_size = 16 << 10;  // a compaction makes a system call for each block
     t.checksum = rocksdb::kXXH3;
     return t;
   }

@@ -46,6 +46,7 @@ class comparison {
   void step() {
     const auto key = random_key();
     const auto old = expected_.contains(key) ? expected_[key] : "";
+    if (rng_() % 4 == 0) map_->prefetch(std::array{random_key(), key, random_key(), key});
     const auto found = map_->find(key);
     ASSERT_EQ(found ? found->bytes : "", old);
     const auto value = std::to_string(rng_()) + std::string(rng_() % 200, 'x');
@@ -125,6 +126,18 @@ TEST(store_test, after_one_failure_not_even_the_cache_answers) {
   EXPECT_THROW(store->check(), machine_storage_failure);
 }
 
+TEST(store_test, a_prefetch_reads_its_first_keys_once_and_keeps_them_for_their_use) {
+  const auto disk = std::make_shared<fake_disk>();
+  const auto map = make_disk_store(disk, "entities-0", 1 << 20)->make_map();
+  std::vector<std::string> keys(500, "0");
+  for (int i = 0; i < 1000; ++i)
+    map->add(keys.emplace_back(std::to_string(i)), std::string(1000, 'x'));
+  map->prefetch(keys);
+  for (int i = 0; i < 50; ++i) EXPECT_TRUE(map->find(std::to_string(i)));
+  EXPECT_EQ(disk->lookups, 1U);
+  EXPECT_LT(disk->records_read, 100U);
+}
+
 class erasure_test : public testing::Test {
  protected:
   static constexpr int count = 20'000, record_bytes = 1000;
@@ -173,7 +186,7 @@ TEST_F(erasure_test, so_do_a_few_that_scans_keep_passing_over) {
       shrinks_to(count * 9 / 10, [&] { map_->scan({}, [](auto, auto) { return false; }); }));
 }
 
-TEST(store_test, a_damaged_file_is_a_failure_and_never_a_missing_record) {
+void expect_failure_of_damaged_files(bool prefetches) {
   constexpr int count = 5000;
   const auto dir = new_directory("damaged");
   const auto store = store_on_rocksdb(dir);
@@ -184,9 +197,18 @@ TEST(store_test, a_damaged_file_is_a_failure_and_never_a_missing_record) {
     if (file.path().extension() == ".sst")
       std::fstream(file.path(), std::ios::in | std::ios::out).seekp(100) << "damage";
   const auto find_all = [&] {
-    for (int i = 0; i < count; ++i) ASSERT_TRUE(map->find(std::to_string(count + i)));
+    for (int i = 0; i < count; ++i) {
+      const auto key = std::to_string(count + i);
+      if (prefetches) map->prefetch(std::array{key});
+      ASSERT_TRUE(map->find(key));
+    }
   };
   EXPECT_THROW(find_all(), machine_storage_failure);
+}
+
+TEST(store_test, a_damaged_file_is_a_failure_and_never_a_missing_record) {
+  expect_failure_of_damaged_files(/*prefetches=*/false);
+  expect_failure_of_damaged_files(/*prefetches=*/true);
 }
 
 }  // namespace

@@ -1,7 +1,8 @@
 #include "actors/entities/store/tombstone_compactor.h"
 
 #include <chrono>
-#include <system_error>
+
+#include "actors/operations/service/periodic.h"
 
 namespace troupe::entity_detail {
 
@@ -15,11 +16,11 @@ void tombstone_compactor::add_cost(uint64_t cost) {
   cost_ += cost;
   if (running_.valid() && running_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
     return;
-  try {
-    if (is_due()) running_ = std::async(std::launch::async, [this] { compact_while_due(); });
-  } catch (const std::system_error&) {
-    running_ = {};  // no thread can start now, so the next tombstone tries again
-  }
+  if (!is_due()) return;
+  // If no thread can start now, the next tombstone tries again.
+  service::start_threads([this] {
+    running_ = std::async(std::launch::async, [this] { compact_while_due(); });
+  }).IgnoreError();
 }
 
 // So a compaction copies at most two records for each erasure.

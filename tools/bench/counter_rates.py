@@ -18,8 +18,8 @@ from tools.bench.wrk_report import rate_and_count
 
 COUNTER = 'tools/examples/counter'
 NODE = 'tools/node/node'
-API = '127.0.0.1:7380'
-CLUSTER = ','.join(f'{i}=127.0.0.1:{7370 + i}' for i in (1, 2, 3))
+PORT = 7370
+API = f'127.0.0.1:{PORT + 10}'
 SCRIPT = r"""
 function request()
   return 'POST /counter/' .. math.random(0, 9999) .. '/add HTTP/1.1\r\nHost: localhost\r\n' ..
@@ -49,14 +49,15 @@ def cpu_seconds(pids: list[int]) -> float:
     return ticks / os.sysconf('SC_CLK_TCK')
 
 
-def http_load(connections: int, seconds: int, lua: str = SCRIPT) -> tuple[float, int]:
+def http_load(connections: int, seconds: int, lua: str = SCRIPT,
+              api: str = API) -> tuple[float, int]:
     """Returns the rate and the number of the responses. Exits if a request has failed."""
     with tempfile.NamedTemporaryFile('w', encoding='ascii') as script:
         script.write(lua)
         script.flush()
         report = subprocess.check_output(
             ['wrk', '-t1', f'-c{connections}', f'-d{seconds}s', '--timeout=60s', f'-s{script.name}',
-             f'http://{API}'], text=True)
+             f'http://{api}'], text=True)
     return rate_and_count(report)
 
 
@@ -64,10 +65,15 @@ def http_rate(connections: int, seconds: int) -> float:
     return http_load(connections, seconds)[0]
 
 
-def counter_commands(program: str) -> list[list[str]]:
-    return [[program, f'--troupe.id={i}', f'--troupe.cluster={CLUSTER}',
-             '--troupe.data-dir=DATA', *([f'--troupe.api-address={API}'] if i == 1 else [])]
-            for i in (1, 2, 3)]
+def cluster_at(port: int) -> str:
+    return ','.join(f'{i}=127.0.0.1:{port + i}' for i in (1, 2, 3))
+
+
+def counter_commands(program: str, port: int = PORT) -> list[list[str]]:
+    """The first host serves HTTP at `port` + 10."""
+    api = f'--troupe.api-address=127.0.0.1:{port + 10}'
+    return [[program, f'--troupe.id={i}', f'--troupe.cluster={cluster_at(port)}',
+             '--troupe.data-dir=DATA', *([api] if i == 1 else [])] for i in (1, 2, 3)]
 
 
 def measure_counter(program: str, connections: list[int], seconds: int) -> list[float]:
@@ -91,7 +97,7 @@ def incr_rate(port: int, connections: int, requests: int) -> float:
 
 def measure_node(connections: list[int], seconds: int) -> list[float]:
     """The client talks to a follower, as that of the counter does for most shards."""
-    commands = [[NODE, f'--id={i}', f'--cluster={CLUSTER}', '--data_dir=DATA',
+    commands = [[NODE, f'--id={i}', f'--cluster={cluster_at(PORT)}', '--data_dir=DATA',
                  f'--client_address=127.0.0.1:{7380 + i}'] for i in (1, 2, 3)]
     with three_processes(commands):
         time.sleep(3)

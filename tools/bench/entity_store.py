@@ -6,8 +6,10 @@ import json
 import statistics
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 
-from tools.bench.stored_cluster import Cluster, Writer, three_hosts, wait_until
+from tools.bench.polling import wait_until
+from tools.bench.stored_cluster import Cluster, Writer, three_hosts
 
 ADD = '{"amount":1}'
 STATE_BYTES = 1000
@@ -52,16 +54,20 @@ def measure_rows(store: str, given: argparse.Namespace) -> None:
 
 def measure_erasure(cluster: Cluster, store: str, shard: str) -> None:
     """The counter with the key `full` has the shard of that room."""
-    with Writer(cluster, ['full']) as beside_snapshots:
-        for number in '123' * 2:
-            cluster.ctl(f'--group={shard}', 'snapshot', number).check_returncode()
+    def take_snapshot(host: str) -> None:
+        cluster.ctl(f'--group={shard}', 'snapshot', host).check_returncode()
+    # All hosts purge at the same time, and here they share their cores.
+    for hosts_at_once in 1, 3:
+        with Writer(cluster, ['full']) as writer, ThreadPoolExecutor(hosts_at_once) as pool:
+            for _ in range(3):
+                list(pool.map(take_snapshot, '123'))
+        print(f'{store}: beside snapshots, {hosts_at_once} at a time: {writer.latencies()}')
     left = count_of(cluster, 'room/row/line') - cluster.call('/room/full/post') + 1
-    with Writer(cluster, ['full']) as beside_erasure:
+    with Writer(cluster, ['full']) as writer:
         cluster.call('/room/full/close_room')
-        seconds = wait_until('the purge', lambda: count_of(cluster, 'room/row/line') <= left)
-    print(f'{store}: writes beside snapshots: {beside_snapshots.latencies()}')
-    print(f'{store}: in the {seconds:.0f} s of an erasure: {beside_erasure.latencies()}',
-          flush=True)
+        seconds = wait_until('the rows are purged',
+                             lambda: count_of(cluster, 'room/row/line') <= left, interval=2)
+    print(f'{store}: in the {seconds:.0f} s of an erasure: {writer.latencies()}', flush=True)
 
 
 def fill(cluster: Cluster, keys: int) -> None:
@@ -93,13 +99,13 @@ def kill_and_replace(cluster: Cluster, keys: int) -> None:
         try:
             time.sleep(2)
             cluster.kill(2)
-            wait_until('the loss of host 2', lambda: cluster.ctl('health').returncode != 0)
+            wait_until('host 2 is missed', lambda: cluster.ctl('health').returncode != 0)
             cluster.start(2)
             print(f'a start under load: {cluster.await_health() / gigabytes:.0f} s for each GB')
             cluster.kill(3, loses_data=True)
             began = time.monotonic()
             cluster.start(4)
-            wait_until('the moves', lambda: cluster.ctl('drain', '3').returncode == 0)
+            wait_until('the shards have moved', lambda: cluster.ctl('drain', '3').returncode == 0)
             print(f'a move under load: {(time.monotonic() - began) / gigabytes:.0f} s for each GB')
         finally:
             load.kill()

@@ -23,6 +23,7 @@ from typing import Any
 
 from tools.bench.counter_rates import (API, COUNTER, SCRIPT, counter_commands, http_load,
                                        three_processes)
+from tools.bench.polling import wait_until
 
 PACKAGES = 'tools/bench/npm'
 ADMIN = '127.0.0.1:7390'
@@ -66,18 +67,6 @@ def post(address: str, path: str, body: object) -> Any:
         return json.load(response)
 
 
-def wait_until(what: str, condition: Callable[[], object]) -> None:
-    deadline, failure = time.monotonic() + 90, ''
-    while time.monotonic() < deadline:
-        try:
-            if condition():
-                return
-        except OSError as error:
-            failure = str(error)
-        time.sleep(0.5)
-    raise SystemExit(f'Waited in vain until {what}. {failure}')
-
-
 def restate_value(query: str) -> int:
     row, = post(ADMIN, '/query', {'query': query})['rows']
     return int(next(iter(row.values()), 0))
@@ -114,9 +103,9 @@ def restate(directory: pathlib.Path, tuned: bool) -> Iterator[Callable[[], int]]
         commands.append(['env', '-i', str(server), f'--config-file={file}', '--base-dir=DATA'])
     with three_processes(commands):
         wait_until('Restate knows the handler', lambda: post(
-            ADMIN, '/deployments', {'uri': f'http://127.0.0.1:{HANDLER_PORT}'}))
+            ADMIN, '/deployments', {'uri': f'http://127.0.0.1:{HANDLER_PORT}'}), seconds=90)
         wait_until('all partitions answer', lambda: [
-            post(API, f'/counter/{key}/add', {'amount': 0}) for key in range(100)])
+            post(API, f'/counter/{key}/add', {'amount': 0}) for key in range(100)], seconds=90)
         yield lambda: restate_value('select sum(cast(value_utf8 as bigint)) from state')
 
 

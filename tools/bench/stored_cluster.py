@@ -11,9 +11,10 @@ import tempfile
 import threading
 import time
 import uuid
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any
 
+from tools.bench.polling import wait_until
 from tools.bench.wrk_report import rate_and_count
 
 PROGRAM = 'tools/bench/stored_service'
@@ -26,16 +27,6 @@ function request()
   return 'POST ' .. PATH .. ' HTTP/1.1\r\nHost: localhost\r\nContent-Length: LENGTH\r\n\r\nBODY'
 end
 """
-
-
-def wait_until(what: str, holds: Callable[[], object], seconds: float = 1800) -> float:
-    """Returns how long it took."""
-    began = time.monotonic()
-    while not holds():
-        if time.monotonic() > began + seconds:
-            raise SystemExit(f'waited in vain for {what}')
-        time.sleep(0.2)
-    return time.monotonic() - began
 
 
 class Cluster:
@@ -78,7 +69,7 @@ class Cluster:
                               capture_output=True, text=True)
 
     def await_health(self) -> float:
-        return wait_until('a healthy cluster', lambda: self.ctl('health').returncode == 0)
+        return wait_until('the cluster is healthy', lambda: self.ctl('health').returncode == 0)
 
     def connect(self) -> contextlib.closing[http.client.HTTPConnection]:
         return contextlib.closing(

@@ -10,7 +10,7 @@ import statistics
 import time
 from collections.abc import AsyncIterator
 
-from tools.bench.counter_rates import CLUSTER, cpu_seconds, http_rate, three_processes
+from tools.bench.counter_rates import PORT, cluster_at, cpu_seconds, http_rate, three_processes
 
 PROGRAM = 'tools/bench/step_service'
 API_PORTS = (7380, 7381, 7382)
@@ -135,7 +135,7 @@ def main() -> None:
     given = parser.parse_args()
     limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
-    commands = [[PROGRAM, f'--troupe.id={i + 1}', f'--troupe.cluster={CLUSTER}',
+    commands = [[PROGRAM, f'--troupe.id={i + 1}', f'--troupe.cluster={cluster_at(PORT)}',
                  '--troupe.data-dir=DATA', f'--troupe.api-address=127.0.0.1:{port}',
                  '--troupe.api-max-connections=10000'] for i, port in enumerate(API_PORTS)]
     with three_processes(commands) as pids:

@@ -46,7 +46,8 @@ set(troupe_library_units
     actors/entities/leader/row_purge.cc
     actors/entities/leader/task_evaluation.cc
     actors/entities/leader/turns.cc"
-  "actors/entities/machine/entity_store_option.cc
+  "actors/entities/machine/batch_prefetch.cc
+    actors/entities/machine/entity_store_option.cc
     actors/entities/machine/shard_accounting.cc
     actors/entities/machine/shard_evaluator.cc
     actors/entities/machine/shard_format.cc
@@ -665,6 +666,7 @@ set(troupe_headers
   "actors/entities/leader/task_evaluation.h"
   "actors/entities/leader/turns.h"
   "actors/entities/local_shard.h"
+  "actors/entities/machine/batch_prefetch.h"
   "actors/entities/machine/entity_store_option.h"
   "actors/entities/machine/shard_accounting.h"
   "actors/entities/machine/shard_evaluator.h"

@@ -30,7 +30,8 @@ def measure(programs: list[str], seconds: int) -> dict[int, list[float]]:
                 return (cpu_seconds(of) - before) / writes
             return list(pool.map(cost, pids, PORTS))
         costs(64)  # creates the keys
-        return {connections: costs(connections) for connections in CONNECTIONS}
+        found = {connections: costs(connections) for connections in CONNECTIONS}
+    return found
 
 
 def main() -> None:

@@ -89,9 +89,13 @@ exit_code show_hosts_health(session& s) {
     const auto& group = named.second;
     return group.leader() && !group.at(group.leader())->obstacle().ends_with(state_is_loading);
   };
-  const auto found = ask_until(
-      s, [&] { return survey_hosts(s); },
-      [&](const auto& now) { return !now.ok() || std::ranges::all_of(now->groups, has_leader); });
+  const auto survey = [&]() -> absl::StatusOr<all_groups> {
+    TROUPE_TRY_LET(auto all, survey_hosts(s));
+    return with_all_shards(std::move(all));
+  };
+  const auto found = ask_until(s, survey, [&](const auto& now) {
+    return !now.ok() || std::ranges::all_of(now->groups, has_leader);
+  });
   if (!found.ok()) return say_why(found.status());
   const auto own = list_at(s.node, system_group, s.chosen.patience);
   if (!own.ok()) return say_why(own.status());

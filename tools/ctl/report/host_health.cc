@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/program/keys.h"
 #include "actors/protocol/board/health.h"
 
 namespace troupe::tools {
@@ -73,6 +74,14 @@ std::string lack_of_voters(const all_groups& s, const host_survey& group,
 }
 
 }  // namespace
+
+all_groups with_all_shards(all_groups s) {
+  for (const auto& [id, reply] : s.hosts.replies)
+    for (const auto& kind : reply.kinds())
+      for (size_t i = 0; i < entity_detail::shards_of_kind(kind.name()); ++i)
+        s.groups.try_emplace(entity_detail::group_of_shard(i));
+  return s;
+}
 
 health assess(const all_groups& s, const proto::ClusterMap* cluster_map) {
   health h;

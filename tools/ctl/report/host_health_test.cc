@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/entities/program/keys.h"
 #include "actors/protocol/messages/membership_proto.h"
 
 namespace troupe::tools {
@@ -25,7 +26,7 @@ class host_health_test : public testing::Test {
   proto::HostReply& host(uint64_t id) { return all_.replies[node_id(id)]; }
   replica_info& replica(uint64_t id) { return *host(id).mutable_replicas(0); }
   std::string verdict(const std::vector<std::string>& names = {}) const {
-    return health_text(assess(by_group(known_, all_, names), &cluster_map_));
+    return health_text(assess(with_all_shards(by_group(known_, all_, names)), &cluster_map_));
   }
 
   host_addresses known_{{node_id(1), "a:1"}, {node_id(2), "b:1"}, {node_id(3), "c:1"}};
@@ -45,6 +46,16 @@ TEST_F(host_health_test, a_group_is_unavailable_when_its_leader_would_take_no_wr
   EXPECT_TRUE(verdict().ends_with("group g is unavailable: the reason\n")) << verdict();
   replica(2).set_term(2);
   EXPECT_TRUE(verdict().ends_with("group g is unavailable: no leader\n")) << verdict();
+}
+
+TEST_F(host_health_test, hosts_of_entities_are_unavailable_until_all_shards_exist) {
+  host(1).add_kinds()->set_name(entity_detail::kind_of_shards(2));
+  for (const auto id : {1, 2, 3}) replica(id).mutable_group()->set_name("entities-0");
+  EXPECT_EQ(verdict(),
+            "unavailable: 1 of 2 groups take writes, 3 of 3 hosts answer\n"
+            "group entities-1 is unavailable: no host that answers has a replica\n");
+  for (const auto id : {1, 2, 3}) host(id).clear_replicas();
+  EXPECT_TRUE(verdict().starts_with("unavailable: 0 of 2 groups")) << verdict();
 }
 
 TEST_F(host_health_test, a_forgotten_host_is_a_problem_while_it_is_a_member) {

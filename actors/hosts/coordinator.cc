@@ -13,6 +13,7 @@ namespace troupe {
 namespace {
 
 constexpr std::chrono::seconds probe_interval(1);
+constexpr int quick_probes_after_slow = 10;
 constexpr std::chrono::seconds balance_interval(1), balanced_interval(5);
 
 duration sweep_interval(const node_config& config) {
@@ -191,8 +192,16 @@ void coordinator::probe_disk() {
     return wake_leaders_if([](const replica_ref&) { return true; });
   }
   self_->request(options_.journal, caf::infinite, probe_journal{})
-      .then([this](const done&) { probing_ = disk_hangs_ = false; },
+      .then([this, asked = now()](const done&) { on_probe_answered(now() - asked); },
             [](const caf::error&) { /* the host exits */ });
+}
+
+// A leader whose sync takes longer than a lease looks for a voter with a faster disk (relief.h).
+void coordinator::on_probe_answered(duration took) {
+  probing_ = disk_hangs_ = false;
+  quick_probes_needed_ = took > options_.config.timing.lease()
+                             ? quick_probes_after_slow
+                             : std::max(quick_probes_needed_ - 1, 0);
 }
 
 // No pulse tells that a replica runs again on a host that was up all the time. Leaders also have
@@ -213,8 +222,9 @@ void coordinator::sweep() {
 // A transfer that fails is not repeated before the other groups have had their turn.
 void coordinator::balance() {
   const bool settled = queue_.empty() && !host_.stopping;
-  leader_balance balance(options_.own.id, settled ? leaders_.size() : 0,
-                         pulses_.leadership_counts(), queue_.window());
+  // A host with a slow disk would give a leadership back to one with a fast disk.
+  const auto others = pulses_.leadership_counts(/*with_slow_disks=*/has_slow_disk());
+  leader_balance balance(options_.own.id, settled ? leaders_.size() : 0, others, queue_.window());
   for (size_t left = leaders_.size(); left > 0 && !balance.is_done(); --left) {
     auto next = leaders_.upper_bound(balanced_);
     if (next == leaders_.end()) next = leaders_.begin();
@@ -234,7 +244,7 @@ coordinator_actor::behavior_type coordinator::behavior() {
   return {
       [this](const admin_request& m) {
         const bool takes = !disk_hangs_ && !host_.stopping && !host_.load.disk_full;
-        return pulses_.answer(std::get<host_command>(m.command).bytes, takes,
+        return pulses_.answer(std::get<host_command>(m.command).bytes, takes, has_slow_disk(),
                               host_.load.heartbeat_interval());
       },
       [this](const leader_state& m) { on_leader(m); },

@@ -59,6 +59,8 @@ class coordinator {
 
   void on_tick(const tick& t);
   void probe_disk();
+  void on_probe_answered(duration took);
+  bool has_slow_disk() const { return quick_probes_needed_ > 0; }
   void sweep();
   void balance();
   instant now() const { return self_->clock().now(); }
@@ -72,7 +74,8 @@ class coordinator {
   std::set<node_id> unchecked_;  // hosts with sleepers that were not looked for in their lists
   wake_queue queue_;
   bool probing_ = false, disk_hangs_ = false;
-  group_id balanced_;  // the next pass goes on after it
+  int quick_probes_needed_ = 1;  // in a row, until the disk counts as fast
+  group_id balanced_;            // the next pass goes on after it
   instant next_sweep_, next_check_;
   alarm pulse_, probe_, balance_;
 };

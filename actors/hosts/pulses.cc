@@ -40,10 +40,11 @@ bool pulses::is_listed(group_id group, leader_id leader) const {
   return host != others_.end() && host->second.leads.contains(hash_of_leadership(group, leader));
 }
 
-std::map<node_id, size_t> pulses::leadership_counts() const {
+std::map<node_id, size_t> pulses::leadership_counts(bool with_slow_disks) const {
   std::map<node_id, size_t> counts;
   for (const auto& [id, host] : others_)
-    if (table_.is_up(id) && host.takes_leaderships) counts[id] = host.leads.size();
+    if (table_.is_up(id) && host.takes_leaderships && (with_slow_disks || !host.has_slow_disk))
+      counts[id] = host.leads.size();
   return counts;
 }
 
@@ -74,7 +75,7 @@ bool pulses::answers_elsewhere(node_id id, const std::string& address) const {
   return host != others_.end() && host->second.address != address && table_.is_up(id);
 }
 
-admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
+admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships, bool has_slow_disk,
                            duration heartbeat_interval) {
   proto::Pulse in;
   if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
@@ -94,6 +95,7 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   out.set_cluster_map_id(identity_.cluster_map_id());
   out.set_cluster_version(cluster_version_number(cluster_version::newest));
   out.set_takes_leaderships(takes_leaderships);
+  out.set_has_slow_disk(has_slow_disk);
   for (const auto type : options_.workers->own().missing) out.add_missing_workers(type);
   out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
   out.set_catalog_version(*options_.catalog_version);
@@ -191,6 +193,7 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
                                reply.takes_leaderships() ? std::optional(missing) : std::nullopt);
   // A host that lacks a worker would give the shard back.
   host.takes_leaderships = reply.takes_leaderships() && missing.empty();
+  host.has_slow_disk = reply.has_slow_disk();
   host.version = wire::proven_version(reply);
   host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
   host.run = reply.run();

@@ -46,7 +46,8 @@ class pulses {
   // Sends a pulse to all other hosts. `due` is the time for which this call was scheduled. A host
   // is reported as lost if by then it had been silent for the timeout plus `grace`.
   void send(instant due, duration grace);
-  admin_reply answer(const std::string& pulse, bool takes_leaderships, duration heartbeat_interval);
+  admin_reply answer(const std::string& pulse, bool takes_leaderships, bool has_slow_disk,
+                     duration heartbeat_interval);
 
   // The leaderships of this host, which it lists in its answers.
   void add_leadership(group_id group, leader_id leader);
@@ -57,7 +58,7 @@ class pulses {
   // Whether the leader's host listed this leadership in its last answer.
   bool is_listed(group_id group, leader_id leader) const;
   // How many groups each host leads, for the hosts that are up and accept more leaderships.
-  std::map<node_id, size_t> leadership_counts() const;
+  std::map<node_id, size_t> leadership_counts(bool with_slow_disks) const;
   // These two consider only the hosts that are up. They set the pace in heartbeat_pace.h.
   duration longest_heartbeat_interval() const;
   bool has_unpaced_host() const;
@@ -67,7 +68,7 @@ class pulses {
  private:
   using leaderships = absl::flat_hash_set<uint64_t>;
   struct other_host {
-    bool takes_leaderships = false;
+    bool takes_leaderships = false, has_slow_disk = false;
     std::string address;  // at which it answers
     uint64_t run = 0, epoch = 0, catalog_version = 0;
     uint64_t foreign_run = 0;            // the last run that was logged as foreign

@@ -148,6 +148,33 @@ TEST_F(crowd_test, leaders_spread_over_the_hosts_and_then_stay) {
   EXPECT_TRUE(all_sleep_within(0s));
 }
 
+// Its leaders would give the leaderships back, and each change stops the group for some syncs.
+TEST_F(crowd_test, a_host_with_a_slow_disk_gets_no_leaderships_until_the_disk_has_recovered) {
+  options_.balance_leaders = true;
+  begin(6);
+  at(n3).kill();
+  run_for(5s);
+  at(n3).slow_disk(3 * options_.timing.lease(), 3 * options_.timing.lease());
+  restart(n3);
+  const auto before = elections();
+  run_for(30s);
+  EXPECT_EQ(elections(), before);
+
+  at(n3).slow_disk(1ms, 1ms);
+  EXPECT_TRUE(within(30s, [&] { return led_by(n3) == 2; }));
+}
+
+TEST_F(crowd_test, leaders_spread_if_all_disks_are_slow) {
+  options_.balance_leaders = true;
+  begin(6);
+  at(n3).kill();
+  run_for(5s);
+  for (const auto id : all().ids())
+    at(id).slow_disk(2 * options_.timing.lease(), 2 * options_.timing.lease());
+  restart(n3);
+  EXPECT_TRUE(within(60s, [&] { return led_by(n3) == 2; }));
+}
+
 TEST_F(crowd_test, no_leadership_is_offered_to_a_replica_that_does_not_run) {
   options_.balance_leaders = true;
   begin(6);

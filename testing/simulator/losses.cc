@@ -75,6 +75,14 @@ bool has_state(const world& w, const core::membership& m, const std::set<node_id
          });
 }
 
+// Whether the disk's promise is an upper bound that no log has reached. Its node then votes for
+// nobody (storage/FORMAT.md).
+bool promises_unwritten_entries(const world& w, const disk& d) {
+  return d.promised && std::ranges::all_of(w.written, [&](const auto& written) {
+           return written.second->last() < d.promised;
+         });
+}
+
 }  // namespace
 
 std::set<node_id> lost_members(const world& w, const core::membership& m) {
@@ -147,6 +155,7 @@ bool can_recover(const cluster& c, const world& w, node_id without) {
       const auto& disk = w.disks.at(id);
       const auto copied = [&](const log_id& end) { return has_copy(w, m, gone, id, end); };
       return !gone.contains(id) && !disk.log.empty() && c.finds(m, id) &&
+             !promises_unwritten_entries(w, disk) &&
              (disk.intact() || std::ranges::all_of(disk.spoilt, copied)) &&
              (!disk.state_spoilt || has_state(w, m, gone, id, disk.purged));
     });

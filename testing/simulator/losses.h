@@ -40,9 +40,10 @@ bool can_spoil(const world& w, node_id id, const batch& b);
 // start of its log.
 bool can_spoil_state(const world& w, node_id id);
 
-// False when a membership came to need a node at the moment when it lost its disk or moved, and no
-// other quorum with any log is left. Then no leader can be elected, and none should be. The disk
-// of `without` counts as lost, also as the source of a repair.
+// False when a membership came to need a node at the moment when it lost its disk or moved, or
+// needs one that cannot tell where its log ended, and no other quorum with any log is left. Then no
+// leader can be elected, and none should be. The disk of `without` counts as lost, also as the
+// source of a repair.
 bool can_recover(const cluster& c, const world& w, node_id without = {});
 
 }  // namespace troupe::sim

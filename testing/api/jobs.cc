@@ -64,6 +64,8 @@ void work(const std::string& id, const job& t) {
 }  // namespace
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
+  // A sanitizer handles SIGSEGV but not SIGABRT, so the fault would count as no crash.
+  static_cast<void>(std::signal(SIGSEGV, SIG_DFL));
   const auto [host, batches] = troupe::value_or_exit(troupe::spawn_entities<batch>(system));
   const auto function = [](const job& t, const troupe::task_context& task) { work(task.id(), t); };
   const auto actor = []() -> caf::behavior {

@@ -2,31 +2,12 @@
 
 npm/ has the programs, and the versions of the packages."""
 
-import glob
-import os
 import shutil
 import subprocess
 import unittest
 
+from testing.applications import npm_packages
 from testing.process import nodes, redis_server
-
-PROGRAMS = 'testing/process/npm'
-
-
-def install(directory):
-    """Installs the packages of the lock file in `directory`, beside the programs. Returns the
-    Node.js that is one of them."""
-    if not shutil.which('npm'):
-        raise AssertionError('npm is missing: apt-get install npm')
-    shutil.copytree(PROGRAMS, directory, dirs_exist_ok=True)
-    done = subprocess.run(
-        ['npm', 'ci', '--fetch-retries=1', f'--cache={directory}/cache'],
-        cwd=directory, capture_output=True, text=True, timeout=600, check=False)
-    if done.returncode:
-        raise AssertionError(
-            f"npm cannot install the packages. Can this test reach npm's registry?\n{done.stderr}")
-    node, = glob.glob('node_modules/node-linux-*/bin/node', root_dir=directory)
-    return os.path.join(directory, node)
 
 
 class NpmClientsTest(unittest.TestCase):
@@ -35,7 +16,7 @@ class NpmClientsTest(unittest.TestCase):
     def setUpClass(cls):
         cls.directory = nodes.make_dir()
         cls.addClassCleanup(shutil.rmtree, cls.directory)
-        cls.node_js = install(cls.directory)
+        cls.node_js = npm_packages.install(cls.directory, 'testing/process/npm')
 
     def run_on(self, port, program):
         done = subprocess.run(

@@ -6,8 +6,13 @@ import unittest
 
 from tools.cmake.project import Project
 from tools.lint.source_tree import ROOT
+from tools.package import local_tools
 
 _SUBDIRECTORY = f'add_subdirectory("{ROOT}/tools/cmake" troupe)'
+
+
+def setUpModule():
+    local_tools.prefer()
 
 
 def compile_commands(project, *options):

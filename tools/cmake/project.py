@@ -10,7 +10,9 @@ from tools.lint import source_tree
 
 _FETCH = re.compile(r'(include\(FetchContent.*MakeAvailable\(troupe\))', re.DOTALL)
 # The project has files named like Troupe's on every include path, and warnings are errors.
-_OWN_SETTINGS = 'include_directories(BEFORE .)\nadd_compile_options(-Wall -Wextra -Werror)\n'
+# Debian 12's Abseil causes a #warning in g++ 16.
+_OWN_SETTINGS = ('include_directories(BEFORE .)\n'
+                 'add_compile_options(-Wall -Wextra -Werror -Wno-cpp)\n')
 _BANK = 'add_executable(bank bank.cc)\ntarget_link_libraries(bank troupe::troupe)\n'
 _OWN_FILES = ('actors/node.h', 'proto/ids.h', 'proto/wire.pb.h', 'storage/log_storage.h')
 

@@ -9,6 +9,7 @@ import tempfile
 import unittest
 
 from testing.process import nodes
+from tools.package import local_tools
 
 _FILES = ('tools/examples/sum.cc', 'tools/examples/bank.cc', 'tools/examples/counter_test.cc',
           'tools/package/consumer/CMakeLists.txt')
@@ -25,6 +26,10 @@ audit_log own;
 extern "C" int begin() { return !troupe::storage::open_on_disk("data", troupe::node_id(1)).ok(); }
 ''',
 }
+
+
+def setUpModule():
+    local_tools.prefer()
 
 
 class LibraryTest(unittest.TestCase):
@@ -75,6 +80,10 @@ class LibraryTest(unittest.TestCase):
         for name in 'troupe', 'troupe-core':
             self.run_here('g++', 'sum.o', *self.pkg_config(name), '-o', 'sum')
             self.assert_sum_runs_without_rocksdb()
+
+    def test_a_program_may_be_cpp23(self):
+        self.run_here('g++', 'sum.cc', *self.pkg_config('troupe'), '-std=c++23', '-o', 'sum')
+        self.assert_sum_runs_without_rocksdb()
 
     def test_a_shared_object_links_it_beside_files_with_the_same_names(self):
         for name, text in _PLUGIN.items():

@@ -8,9 +8,15 @@ import subprocess
 import tempfile
 import unittest
 
+from tools.package import local_tools
+
 _REFUSED = 'tools/package/mistakes/refused.cc'
 _WARNED = 'tools/package/mistakes/warned.cc'
 _MAX_LINES_PER_ERROR = 50
+
+
+def setUpModule():
+    local_tools.prefer()
 
 
 def _run(*words):
@@ -53,7 +59,9 @@ class MistakesTest(unittest.TestCase):
                 self.assertLess(said.count('\n'), _MAX_LINES_PER_ERROR * len(expected))
 
     def assert_only_warns(self, *command):
-        run = _run(*command, '-Wall', '-Wextra', '-Werror', '-Wno-deprecated-declarations')
+        # Debian 12's Abseil causes a #warning in g++ 16.
+        run = _run(*command, '-Wall', '-Wextra', '-Werror', '-Wno-cpp',
+                   '-Wno-deprecated-declarations', '-Wno-unused-result')
         self.assertEqual(run.returncode, 0, run.stderr)
         self.assert_says_exactly(re.findall(' warning: .*', run.stderr),
                                  _expected(_WARNED, 'warned'))

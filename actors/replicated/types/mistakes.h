@@ -8,11 +8,13 @@
 #include "compiler_warning.h"
 
 // NOLINTNEXTLINE(cppcoreguidelines-macro-usage): an attribute takes only a literal
-#define TROUPE_MISTAKE(name, sentence)                      \
-  struct name {                                             \
-    static constexpr const char* text = sentence;           \
-    template <class... Types>                               \
-    [[deprecated("Troupe: " sentence)]] static void in() {} \
+#define TROUPE_MISTAKE(name, sentence)                                   \
+  struct name {                                                          \
+    static constexpr const char* text = sentence;                        \
+    template <class... Types>                                            \
+    [[TROUPE_WARNING_ATTRIBUTE("Troupe: " sentence)]] static bool in() { \
+      return true;                                                       \
+    }                                                                    \
   }
 
 namespace troupe::mistakes {

@@ -71,11 +71,14 @@ check_fuzz() {
     --test_env=TROUPE_SEED="${FIRST_SEED:-$RANDOM}" --test_env=FUZZ_SECONDS="${FUZZ_SECONDS:-300}"
 }
 
-# The library as other workspaces build it: with g++, and without precompiled headers.
-check_gcc() { tools/bazel build --config=gcc //tools/package:core //storage:on_rocksdb; }
+# The library as other workspaces build it: with the g++ of PATH, and without precompiled headers.
+# It is C++23 here, since all other checks prove C++20.
+check_gcc() {
+  tools/bazel build --config=gcc --cxxopt=-std=c++23 //tools/package:core //storage:on_rocksdb
+}
 
 check_cmake() {
-  tools/bazel test //tools/cmake:build_test --test_arg=-kfetched \
+  tools/bazel test //tools/cmake:build_test --test_arg=-kfetched --test_env=PATH \
     --test_env=CMAKE_OPTIONS=-DCMAKE_BUILD_TYPE=Release "$@"
 }
 

@@ -1,5 +1,5 @@
 # Builds the library and ctl inside a CMake project, or for installation (../docs/reference/installation.md).
-cmake_minimum_required(VERSION 3.21)
+cmake_minimum_required(VERSION 3.21...4.4)
 
 get_filename_component(root "${CMAKE_CURRENT_SOURCE_DIR}/../.." ABSOLUTE)
 file(STRINGS "${root}/actors/protocol/messages/version.h" version REGEX "version = ")
@@ -12,6 +12,8 @@ option(TROUPE_INSTALL "Build all of Troupe by default, and install it" ${PROJECT
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
+# Troupe has no modules, and CMake leaves a file that it scans for them out of its unit.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
 set(troupe_with_rocksdb ${TROUPE_WITH_ROCKSDB})
 set(troupe_with_otlp ${TROUPE_WITH_OTLP})

@@ -37,19 +37,18 @@ check_upgrade() {
       //testing/bank:wallets_test //testing/process:upgrade_test //tools/examples:hosts_upgrade_test
 }
 
-# Instrumented tests need more CPU, so fewer of them run at a time. The packages and the fuzzers are
-# built with options of their own.
+# Instrumented and unoptimised tests need several times the CPU. So fewer of them run at a time, and the
+# timeouts are four times those of .bazelrc. The packages and the fuzzers have options of their own.
 run_tests() {
-  tools/bazel test --keep_going --build_tests_only --local_test_jobs=HOST_CPUS --test_tag_filters= "$@" \
-    -//tools/package/... -//testing/fuzz/... -//testing/mutants/...
+  tools/bazel test --keep_going --build_tests_only --local_test_jobs=HOST_CPUS --test_tag_filters= \
+    --test_timeout=720,3600,10800,28800 "$@" -//tools/package/... -//testing/fuzz/... -//testing/mutants/...
 }
 
 check_asan() {
   run_tests --config=asan -- //... && tools/bazel test --config=asan_subset --test_env=TROUPE_ALL_SEEDS=1
 }
-# Unoptimised code takes about seven times as long, so the timeouts are four times those of .bazelrc.
 # Line tables are enough for a stack trace, and need far less disk than full debug information.
-check_debug() { run_tests --compilation_mode=dbg --copt=-g1 --test_timeout=720,3600,10800,28800 -- //...; }
+check_debug() { run_tests --compilation_mode=dbg --copt=-g1 -- //...; }
 # The tests of the library's threads, and of the node's.
 check_tsan() {
   run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \

@@ -30,6 +30,8 @@ class http_listener_test : public testing::Test, handler {
     const listener_options options{.timeout = 2 * patience, .idle_timeout = 2 * patience};
     listener_ = listener::start(sockets, options, *this).value();
   }
+  // The listener's thread calls this object, so it must end before the destructor begins.
+  void TearDown() override { listener_ = nullptr; }
 
   std::unique_ptr<socket_holder> send_request() const {
     auto socket = dial(at_, patience).value();

@@ -17,9 +17,8 @@
 // Only the middleman's tests set the option: it also hides races in Troupe's own memcpy and free.
 extern "C" const char* __tsan_default_options() { return "ignore_noninstrumented_modules=1"; }
 
-// CAF 0.17 leaks the doorman of a port that is published and unpublished in one turn of its event
-// loop. Several tests here unpublish a port at once.
-extern "C" const char* __lsan_default_suppressions() { return "leak:new_doorman"; }
+// CAF 0.17 leaks a port or a connection that is opened and closed in one turn of its event loop.
+extern "C" const char* __lsan_default_suppressions() { return "leak:new_doorman\nleak:new_scribe"; }
 
 namespace over_caf {
 

@@ -30,6 +30,7 @@ class middleman_connection final : public compat::event_actor {
 
   const char* name() const override { return "middleman_connection"; }
   void on_exit() override {
+    if (is_connecting_) compat::hold_during_connects(middleman_, lifetime::hold(system()));
     if (is_greeter_in_doubt_) compat::forget_published(middleman_, at_.host, at_.port, greeter_);
     if (opener_.pending()) opener_.deliver(greeting{nullptr, {}, why_});
     middleman_ = nullptr;
@@ -95,10 +96,12 @@ class middleman_connection final : public compat::event_actor {
   }
 
   void connect() {
+    is_connecting_ = true;
     request(middleman_, caf::infinite, caf::connect_atom_v, at_.host, at_.port)
         .then(
             [this](const caf::node_id& process, const caf::strong_actor_ptr& published,
                    const signature_set& interface) {
+              is_connecting_ = false;
               is_greeter_in_doubt_ = published && interface.contains(greeter_signature);
               if (is_greeter_in_doubt_) return greet(published);
               if (requests_missing_in(interface).contains(typeid(core::vote_request)))
@@ -106,6 +109,7 @@ class middleman_connection final : public compat::event_actor {
               fail("that node does not use CAF's middleman");
             },
             [this](const caf::error& e) {
+              is_connecting_ = false;
               // CAF closes a new connection if its heartbeat comes before the handshake has ended.
               // The peer may also have been cut off, and would then block the next connect.
               if (e == caf::sec::connection_timeout) return probe();
@@ -183,6 +187,7 @@ class middleman_connection final : public compat::event_actor {
   std::string why_ = "the connection was lost";
   caf::actor middleman_, greeter_;
   endpoint at_;                       // as the middleman was given it
+  bool is_connecting_ = false;        // the middleman has not answered yet
   bool is_greeter_in_doubt_ = false;  // it may be from the middleman's cache, and has not answered
   int silent_intervals_ = 0;
   alarm handshake_, next_ping_;

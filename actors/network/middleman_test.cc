@@ -2,10 +2,15 @@
 // testing/process has kills, pauses, partitions and TLS.
 #include "caf/io/middleman.hpp"
 
+#include <netinet/in.h>
+#include <sys/socket.h>
+
 #include <deque>
 #include <filesystem>
 #include <fstream>
 
+#include "actors/network/dialer.h"
+#include "actors/network/sockets.h"
 #include "actors/network/tls/test_certificates.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/replicated.h"
@@ -198,6 +203,27 @@ TEST_F(middleman_test, a_link_reaches_a_new_node_although_caf_remembers_the_last
                                     {.connect_timeout = patience, .network = {middleman}});
   ASSERT_TRUE(reached.ok()) << reached.status();
   EXPECT_EQ(add(*reached, 1), 1);
+}
+
+TEST_F(middleman_test, a_program_exits_while_the_middleman_still_has_a_connect_to_make) {
+  const auto& peer = programs_.emplace_back();
+  // A connect to a port whose backlog is full holds up the middleman until that port is closed.
+  auto full = listen_on({"127.0.0.1", 0}).value();
+  sockaddr_in bound{};
+  socklen_t size = sizeof bound;
+  ASSERT_EQ(::getsockname(full[0]->get(), reinterpret_cast<sockaddr*>(&bound), &size), 0);
+  ASSERT_EQ(::listen(full[0]->get(), 0), 0);
+  const endpoint at{"127.0.0.1", ntohs(bound.sin_port)};
+  const auto in_backlog = dial(at, patience).value();
+
+  auto& client = programs_.emplace_back();
+  caf::anon_send(compat::middleman_actor_of(client.system, /*tls=*/false), caf::connect_atom_v,
+                 at.host, at.port);
+  const client_options options{.connect_timeout = std::chrono::milliseconds(300),
+                               .network = {middleman}};
+  EXPECT_FALSE(connect<sum>(client.system, {peer.address()}, options).ok());
+  full.clear();
+  programs_.pop_back();  // hangs if the connect reaches a broker that has stopped
 }
 
 // Otherwise a link whose role has ended with an earlier connection would be refused for ever.

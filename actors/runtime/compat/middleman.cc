@@ -5,6 +5,7 @@
 #include "caf/actor_system.hpp"
 #include "caf/binary_deserializer.hpp"
 #include "caf/defaults.hpp"
+#include "caf/event_based_actor.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/send.hpp"
 #include "caf/system_messages.hpp"
@@ -46,6 +47,20 @@ void forget_published(const caf::actor& middleman, [[maybe_unused]] const std::s
   caf::anon_send(middleman, caf::delete_atom_v, host, port);
 #else
   caf::anon_send(middleman, caf::down_msg{published.address(), caf::exit_reason::unknown});
+#endif
+}
+
+// The broker of CAF 0.17 leaves its mailbox open when it stops. A later connect stays there with a
+// reference to the middleman's actor, and ~actor_system waits for that actor's thread for ever.
+// The request to close port 0 takes the way of a connect, and the broker refuses it.
+void hold_during_connects([[maybe_unused]] const caf::actor& middleman,
+                          [[maybe_unused]] const std::shared_ptr<void>& held) {
+#if !TROUPE_CAF_1
+  middleman.home_system().spawn([middleman, held](caf::event_based_actor* self) {
+    constexpr std::chrono::minutes timeout(5);  // Linux gives up a connect after two
+    self->request(middleman, timeout, caf::close_atom_v, uint16_t{0})
+        .then([] {}, [held](const caf::error&) {});
+  });
 #endif
 }
 

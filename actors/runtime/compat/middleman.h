@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,6 +20,10 @@ caf::actor middleman_actor_of(caf::actor_system& system, bool tls);
 // Makes that actor forget that it has found `published` at this port. The connection stays open.
 void forget_published(const caf::actor& middleman, const std::string& host, uint16_t port,
                       const caf::actor& published);
+
+// Keeps `held` until that actor has made the connects that it was asked for. The actor system must
+// not stop before.
+void hold_during_connects(const caf::actor& middleman, const std::shared_ptr<void>& held);
 
 // The settings of CAF's OpenSSL module. The first three are paths of PEM files.
 struct openssl_settings {

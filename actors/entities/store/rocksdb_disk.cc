@@ -16,6 +16,10 @@
 #include <rocksdb/sst_partitioner.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
+// Since RocksDB 8, cache.h only declares the class.
+#if __has_include(<rocksdb/advanced_cache.h>)
+#include <rocksdb/advanced_cache.h>
+#endif
 
 #include "absl/strings/str_cat.h"
 #include "actors/entities/store/tombstone_compactor.h"

@@ -66,13 +66,13 @@ absl::Status check_unused(env& files, const std::string& dir) {
       absl::StrCat("data directory ", dir, " has groups, but ", host_identity_file, " is missing"));
 }
 
-// The identity comes last: with it, a missing journal is data loss.
+// The identity comes last: with it, a missing journal is data loss. A journal without it is unused,
+// and may name another host.
 absl::Status set_up_host(env& files, const group_storage_options& o, const raw_host& owner) {
   TROUPE_TRY(check_not_a_node(files, o.dir));
   TROUPE_TRY(check_unused(files, o.dir));
-  TROUPE_TRY_LET(const bool has_journal, has_file(files, o.dir, journal_file));
-  if (owner.journaled != 0 && has_journal) TROUPE_TRY(files.sync_dir(o.dir));
-  if (owner.journaled != 0 && !has_journal)
+  TROUPE_TRY(remove_if_there(files, absl::StrCat(o.dir, "/", journal_file)));
+  if (owner.journaled != 0)
     TROUPE_TRY(ring_file::create(files, o.dir, {o.host, o.salt, o.page, o.journal.value / o.page}));
   return write_twin_file(files, o.dir, host_identity_file, bytes_of(owner));
 }
@@ -131,6 +131,21 @@ absl::StatusOr<std::unique_ptr<dir_lock>> claim_host_directory(
   TROUPE_TRY(files.create_dirs(groups_of(dir)));
   TROUPE_TRY(files.sync_dir(groups_of(dir)));
   return lock;
+}
+
+// The identity goes last: without it, a catalog is data loss.
+absl::Status release_host_directory(env& files, const std::string& dir) {
+  TROUPE_TRY_LET(const auto lock, files.lock_dir(dir));
+  TROUPE_TRY_LET(const auto records, files.list(catalog_of(dir)));
+  TROUPE_TRY_LET(const auto groups, files.list_dirs(groups_of(dir)));
+  if (!records.empty() || !groups.empty())
+    return absl::FailedPreconditionError(
+        absl::StrCat("data directory ", dir, " has groups, and a new host needs an empty one"));
+  TROUPE_TRY(files.remove(catalog_of(dir)));
+  TROUPE_TRY(remove_if_there(files, absl::StrCat(dir, "/", host_record_file)));
+  TROUPE_TRY(files.sync_dir(dir));
+  TROUPE_TRY(files.remove(absl::StrCat(dir, "/", host_identity_file)));
+  return files.sync_dir(dir);
 }
 
 absl::StatusOr<node_id> read_host_id(env& files, const std::string& dir) {

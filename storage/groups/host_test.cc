@@ -3,6 +3,7 @@
 
 #include "storage/engine_check.h"
 #include "storage/groups/group_scene.h"
+#include "storage/groups/host_directory.h"
 #include "storage/groups/journal_format.h"
 #include "storage/memory_storage.h"
 #include "storage/offline/verify.h"
@@ -154,6 +155,44 @@ TEST_F(host_test, another_host_and_another_engine_are_refused) {
   options_.host = node_id(1);
   options_.open_log = [](const std::string&) { return std::make_shared<memory_storage>(); };
   EXPECT_TRUE(is_error(try_start(), refused, "was written with a journal"));
+}
+
+TEST_F(host_test, a_released_directory_is_free_for_another_host_wherever_the_power_fails) {
+  start();
+  ASSERT_TRUE(is_ok(host_->put_host_record("record")));
+  stop();
+  const memory_env before(*disk_);
+  bool done = false;
+  for (uint64_t run = 0; !done; ++run) {
+    SCOPED_TRACE(absl::StrCat("run ", run));
+    switch_to(before);
+    disk_->power_off_at(1 + run / 8);
+    options_.host = node_id(2);
+    done = release_host_directory(*disk_, "host").ok() && try_start().ok();
+    cut_power(run);
+    if (const auto owner = read_host_id(*disk_, "host"); owner.ok()) {
+      options_.host = *owner;
+      start();
+      stop();
+      ASSERT_TRUE(is_ok(release_host_directory(*disk_, "host")));
+    }
+    options_.host = node_id(3);
+    ASSERT_TRUE(is_ok(try_start()));
+    EXPECT_EQ(host_->host_record().value(), "");
+  }
+}
+
+TEST_F(host_test, a_directory_that_is_in_use_or_has_a_group_or_its_record_is_not_released) {
+  start();
+  EXPECT_TRUE(absl::IsFailedPrecondition(release_host_directory(*disk_, "host")));
+  save_vote("a", 2);
+  stop();
+  EXPECT_TRUE(is_error(release_host_directory(*disk_, "host"), refused, "has groups"));
+  start();
+  ASSERT_TRUE(is_ok(host_->erase("a")));
+  ASSERT_TRUE(is_ok(host_->put("a", "removed")));
+  stop();
+  EXPECT_TRUE(is_error(release_host_directory(*disk_, "host"), refused, "has groups"));
 }
 
 TEST_F(host_test, another_engine_gets_the_directory_of_the_group_and_no_journal) {

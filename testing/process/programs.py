@@ -55,8 +55,10 @@ class Program:
     def ask(self, line: str) -> str:
         before = len(self.lines)
         self.tell(line)
-        nodes.await_until(f'an answer to {line}', lambda: len(self.lines) > before,
+        nodes.await_until(f'an answer to {line}',
+                          lambda: len(self.lines) > before or not self._reader.is_alive(),
                           60 * nodes.ALLOWANCE)
+        assert len(self.lines) > before, f'it has exited:\n{self._end_of_log()}'
         return self.lines[before]
 
     def end(self) -> int:

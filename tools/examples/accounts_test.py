@@ -128,20 +128,35 @@ class AccountsTest(unittest.TestCase):
         self.await_rest(dict.fromkeys((1, 2, 4), GROUPS))
         self.check_all_payments()
 
+    def lose_first_disk(self):
+        """Returns the first host after a start with its old flags, stopped and with `join`."""
+        self.check_all_payments()
+        self.hosts.pop(0).kill()
+        empty = self.host(0).start()
+        log = pathlib.Path(empty.directory, 'log')
+        nodes.await_until('the warning', lambda: 'No option names it' in log.read_text('utf-8'), 60)
+        self.assertEqual(ctl.do(empty, 'groups'), '')
+        empty.kill()
+        empty.command.append(f'--troupe.join=127.0.0.1:{self.port + 1}')
+        return empty
+
     def test_the_first_host_returns_empty_with_its_old_flags_and_founds_no_second_cluster(self):
         self.hosts += [self.join(3)]
         self.await_rest(dict.fromkeys((1, 2, 3, 4), 12))
-        self.check_all_payments()
-        self.hosts[0].kill()
-        self.hosts[0] = self.host(0).start()
-        log = pathlib.Path(self.hosts[0].directory, 'log')
-        nodes.await_until('the warning', lambda: 'No option names it' in log.read_text('utf-8'), 60)
-        self.assertEqual(ctl.do(self.hosts[0], 'groups'), '')
-        self.hosts[0].kill()
-        self.hosts[0].command.append(f'--troupe.join=127.0.0.1:{self.port + 1}')
-        self.hosts[0].start()
-        self.assertEqual(self.balances(self.hosts[0]), self.expected)
+        first = self.lose_first_disk().start()
+        self.assertEqual(self.balances(first), self.expected)
         nodes.await_until('health', lambda: ctl.run(self.port, 'health')[0] == ctl.DONE, 240)
+
+    def test_a_host_with_an_id_but_no_groups_joins_as_a_new_one_after_it_was_replaced(self):
+        self.hosts += [self.join(3)]
+        self.await_rest(dict.fromkeys((1, 2, 3, 4), 12))
+        first = self.lose_first_disk()
+        self.await_rest(dict.fromkeys((2, 3, 4), GROUPS))
+        self.assertEqual(self.balances(first.start()), self.expected)
+        self.await_rest(dict.fromkeys((2, 3, 4, 5), 12))
+        first.kill()
+        self.assertEqual(self.balances(first.start()), self.expected)
+        self.assertEqual(json.loads(ctl.do(first, '--json', 'groups'))['id'], 5)
 
     def test_a_second_cluster_at_the_address_of_a_host_gets_no_request_and_is_replaced(self):
         self.hosts += [self.join(3)]

@@ -33,7 +33,8 @@ class newcomer {
     uint64_t founded_at = 0;  // as in proto::Standing
   };
 
-  // `id` is 0 unless an earlier start has written one into the data directory.
+  // `id` is 0 unless an earlier start has written one into the data directory. The host keeps it
+  // only if the cluster lists that id at this address.
   newcomer(caf::actor_system& system, const member_options& options, const std::string& address,
            const security& how, node_id id)
       : system_(system),
@@ -95,9 +96,9 @@ class newcomer {
     if (!id_)
       return absl::FailedPreconditionError(
           "join: the address or the zone is too long, or the list of hosts is full");
-    return absl::FailedPreconditionError(absl::StrCat(
-        "join: the data directory is that of a host ", id_.value,
-        ", which those hosts do not know at this address; a new host needs an empty one"));
+    return absl::UnavailableError(
+        absl::StrCat("the cluster has no host ", std::exchange(id_, node_id()).value,
+                     " at this address, so it joins as a new one"));
   }
 
   // The system group may be on other hosts than those of `join`.
@@ -142,7 +143,7 @@ class newcomer {
   link_pool pool_;
   std::set<std::shared_ptr<link_pool::link>> links_;
   founding founding_;
-  const node_id id_;
+  node_id id_;
   proto::ClusterMap::Host entry_;
 };
 
@@ -175,6 +176,11 @@ absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_o
   TROUPE_TRY(room.open_raft_port(system, place.listen, how, options.network));
   TROUPE_TRY_LET(auto admitted,
                  newcomer(system, options, place.address, how, joined.id).await_cluster(room));
+  if (joined.storage && admitted.id != joined.id) {
+    joined.storage.reset();
+    record.Clear();
+    TROUPE_TRY(storage::release_host_directory(*storage::make_posix_env(), options.data_dir));
+  }
   if (!joined.storage) {
     TROUPE_TRY_LET(joined.storage, open(admitted.id));
   }

@@ -319,7 +319,8 @@ class CtlTest(unittest.TestCase):
 
 class LongLinkTest(unittest.TestCase):
 
-    def test_the_pause_of_a_backup_follows_the_time_that_its_renewals_take(self):
+    def slow_backup(self):
+        """Returns ctl, which has begun to save the shards, and its link to the host."""
         port, network = nodes.free_ports(2), links.Network(self)
         host = programs.Member(self, 'tools/examples/accounts', 1, port,
                                f'--troupe.address=127.0.0.1:{port}',
@@ -333,10 +334,21 @@ class LongLinkTest(unittest.TestCase):
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
         self.addCleanup(backup.kill)
         self.assertIn('saving', backup.stdout.readline())
+        return backup, network.link(host)
+
+    def test_the_pause_of_a_backup_follows_the_time_that_its_renewals_take(self):
+        backup, link = self.slow_backup()
         # One round of renewals now takes longer than the shortest pause of 10 s.
-        network.link(host).change(delay=0.4)
+        link.change(delay=0.4)
         time.sleep(11)
-        network.link(host).change(delay=0)
+        link.change(delay=0)
+        self.assertIn('has 16 of 16 groups', backup.stdout.read())
+
+    def test_a_backup_saves_a_shard_again_after_a_lost_connection(self):
+        backup, link = self.slow_backup()
+        time.sleep(0.6)  # a shard takes several round trips
+        link.close()
+        link.change(delay=0)
         self.assertIn('has 16 of 16 groups', backup.stdout.read())
 
 

@@ -123,8 +123,9 @@ class group_saver {
     show_step(list_.groups.size() + list_.missing.size() + 1, count_, name, "saving");
     constexpr int max_attempts = 5;
     for (int attempt = 1; !try_to_save(name); ++attempt) {
-      if (attempt == max_attempts || !has_moved(name)) return list_.missing.push_back(name);
-      say(done, absl::CHexEscape(name) + " has another leader now, so it is saved again");
+      if (attempt == max_attempts || !may_succeed_now(name, attempt))
+        return list_.missing.push_back(name);
+      say(done, absl::CHexEscape(name) + " has a leader, so it is saved again");
     }
     const auto record = record_of(name);
     list_.groups.push_back({name, record.kind(), record.generation()});
@@ -137,13 +138,14 @@ class group_saver {
   }
 
   // Looks for all groups again, since others may have left the same host. Each move or failover
-  // that ends a copy begins a new term.
-  bool has_moved(const std::string& name) {
+  // that ends a copy begins a new term. A lost connection does not, so the first attempt is repeated
+  // also with the same leader.
+  bool may_succeed_now(const std::string& name, int attempts) {
     const auto term = [&] {
       const auto& group = found_.groups[name];
       return group.leader() ? group.at(group.leader())->term() : 0;
     };
-    const auto before = term();
+    const auto before = attempts == 1 ? 0 : term();
     const auto look = [&] {
       found_ = survey_all({caller_by(session_.node), found_.known, session_.chosen.patience});
       return term();

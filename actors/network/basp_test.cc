@@ -8,6 +8,9 @@
 #include "actors/protocol/messages/messages.h"
 #include "actors/runtime/compat/type_ids.h"
 
+// Debian 13's Abseil deprecates the only HexStringToBytes that Debian 12's has.
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+
 namespace troupe::basp {
 namespace {
 

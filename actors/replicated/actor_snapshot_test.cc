@@ -7,6 +7,9 @@
 #include "actors/replicated/types/own_request.h"
 #include "actors/replicated_actor.h"
 
+// Debian 13's Abseil deprecates the only HexStringToBytes that Debian 12's has.
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+
 // The program that has written the bytes of release 0.3.0 below.
 namespace stored {
 

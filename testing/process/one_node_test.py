@@ -53,7 +53,9 @@ class OneNodeTest(unittest.TestCase):
         self.assertGreater(full, 400 << 20)
         # The values that stay lie between the others.
         self.assertEqual(self.node.call('DEL', *(f'key-{n}' for n in range(40) if n % 4)), 30)
-        self.assertLess(self.node.resident_bytes(), 0.4 * full * nodes.ALLOWANCE)
+        # A snapshot that is being written still holds the deleted values.
+        nodes.await_until('less memory',
+                          lambda: self.node.resident_bytes() < 0.4 * full * nodes.ALLOWANCE, 60)
 
     def test_says_how_to_use_it(self):
         self.node.start()

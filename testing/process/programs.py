@@ -40,7 +40,7 @@ class Program:
             for line in output:
                 self.lines.append(line.strip())
 
-    def _end_of_log(self) -> str:
+    def end_of_log(self) -> str:
         return pathlib.Path(self.directory, 'log').read_text('utf-8', 'replace')[-4000:]
 
     def tell(self, line: str) -> None:
@@ -50,7 +50,7 @@ class Program:
             self.process.stdin.flush()
         except BrokenPipeError:
             raise AssertionError(f'it has exited with {self.process.wait()}:\n'
-                                 f'{self._end_of_log()}') from None
+                                 f'{self.end_of_log()}') from None
 
     def ask(self, line: str) -> str:
         before = len(self.lines)
@@ -58,7 +58,7 @@ class Program:
         nodes.await_until(f'an answer to {line}',
                           lambda: len(self.lines) > before or not self._reader.is_alive(),
                           60 * nodes.ALLOWANCE)
-        assert len(self.lines) > before, f'it has exited:\n{self._end_of_log()}'
+        assert len(self.lines) > before, f'it has exited:\n{self.end_of_log()}'
         return self.lines[before]
 
     def end(self) -> int:

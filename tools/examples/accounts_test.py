@@ -42,7 +42,16 @@ class AccountsTest(unittest.TestCase):
             return (not (now['running'] or now['waiting'] or now['stuck']) and
                     counts.keys() == replicas.keys() and sum(counts.values()) == 3 * GROUPS and
                     all(counts[host] >= least for host, least in replicas.items()))
-        nodes.await_until(f'the replicas {replicas}', rests, 240)
+        try:
+            nodes.await_until(f'the replicas {replicas}', rests, 240)
+        except AssertionError as error:
+            raise AssertionError(f'{error}\n{self.describe_hosts()}') from None
+
+    def describe_hosts(self):
+        return '\n'.join(f'-- port {host.raft_port}, exit code {host.process.poll()}\n' +
+                         ''.join(ctl.run(host.raft_port, 'health')[1:]) +
+                         ''.join(ctl.run(host.raft_port, 'hosts')[1:]) + host.end_of_log()
+                         for host in self.hosts)
 
     def signal_hosts(self, number):
         for host in self.hosts:

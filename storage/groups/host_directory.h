@@ -20,9 +20,9 @@ inline std::string catalog_of(const std::string& host_dir) { return host_dir + "
 absl::StatusOr<std::unique_ptr<dir_lock>> claim_host_directory(
     env& files, const group_storage_options& options);
 
-// Removes the identity from a directory that has no group and no record of one, so that a host of any
-// id may claim it. After an interruption it is still that of its host, or free. kFailedPrecondition
-// when it is in use or has groups.
+// Removes the identity from a directory that has no group and no record of one, so that a host of
+// any id may claim it. After an interruption it is still that of its host, or free.
+// kFailedPrecondition when it is in use or has groups.
 absl::Status release_host_directory(env& files, const std::string& dir);
 
 // Whose directory it is, for offline tools. Errors as of read_twin_file.

@@ -72,7 +72,8 @@ def used_by(path, text):
             is_own = name.split('/')[0] in _OWN or Path(ROOT, path).parent.joinpath(name).exists()
             for_caf_1 = name.startswith('caf/') and 'TROUPE_CAF_1' in text
             for_lint = name.startswith('clang/')  # its package is `manual`
-            if not is_own and not for_caf_1 and not for_lint:
+            is_optional = f'#if __has_include(<{name}>)' in text
+            if not (is_own or for_caf_1 or for_lint or is_optional):
                 yield name
     elif path.endswith(('.bazel', '.bzl')):
         yield from (f'lib{name}' for name in re.findall(r'"-l([\w.+-]+)"', text))

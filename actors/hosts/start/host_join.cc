@@ -96,9 +96,9 @@ class newcomer {
     if (!id_)
       return absl::FailedPreconditionError(
           "join: the address or the zone is too long, or the list of hosts is full");
-    return absl::UnavailableError(
-        absl::StrCat("the cluster has no host ", std::exchange(id_, node_id()).value,
-                     " at this address, so it joins as a new one"));
+    return absl::UnavailableError(absl::StrCat("the cluster has no host ",
+                                               std::exchange(id_, node_id()).value,
+                                               " at this address, so it joins as a new one"));
   }
 
   // The system group may be on other hosts than those of `join`.

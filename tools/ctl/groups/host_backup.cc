@@ -138,8 +138,8 @@ class group_saver {
   }
 
   // Looks for all groups again, since others may have left the same host. Each move or failover
-  // that ends a copy begins a new term. A lost connection does not, so the first attempt is repeated
-  // also with the same leader.
+  // that ends a copy begins a new term. A lost connection does not, so the first attempt is
+  // repeated also with the same leader.
   bool may_succeed_now(const std::string& name, int attempts) {
     const auto term = [&] {
       const auto& group = found_.groups[name];

@@ -13,6 +13,7 @@ import contextlib
 import math
 import os
 import socket
+import struct
 import threading
 import time
 import unittest
@@ -200,6 +201,7 @@ class Network:
                     _connect(near, real_port, link.line_to(node), link.line_to(caller)))
                 link.connections.add(task)
                 task.add_done_callback(link.connections.discard)
+                await asyncio.sleep(0)  # Accepting does not let others run while more are waiting.
 
     def _owner(self, port: int, remote_port: int) -> nodes.Node | None:
         """Returns the node that connected from this port."""
@@ -225,10 +227,17 @@ async def _connect(near: socket.socket, port: int, there: Line, back: Line) -> N
 
 
 def _inode(port: int, remote_port: int) -> str:
-    """Returns the inode of the socket with these ports on loopback."""
-    ends = [f'0100007F:{port:04X}', f'0100007F:{remote_port:04X}']
-    with open('/proc/net/tcp', encoding='ascii') as table:
-        return next((row[9] for row in map(str.split, table) if row[1:3] == ends), 'none')
+    """Returns the inode of the socket with these ports on loopback, by sock_diag(7). Reading
+    /proc/net/tcp is so slow beside tests with thousands of sockets that handshakes time out."""
+    netlink_sock_diag, sock_diag_by_family, nlm_f_request = 4, 20, 1
+    loopback, no_cookie = socket.inet_aton('127.0.0.1'), b'\xff' * 8
+    request = (struct.pack('=BB6x', socket.AF_INET, socket.IPPROTO_TCP) +
+               struct.pack('!HH16s16s4x', port, remote_port, loopback, loopback) + no_cookie)
+    header = struct.pack('=IHH8x', 16 + len(request), sock_diag_by_family, nlm_f_request)
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM, netlink_sock_diag) as kernel:
+        kernel.send(header + request)
+        kind, inode = struct.unpack_from('=4xH78xI', kernel.recv(4096))
+    return str(inode) if kind == sock_diag_by_family else 'none'
 
 
 def _has_open(node: nodes.Node, file: str) -> bool:

@@ -24,11 +24,13 @@ class RolesTest(unittest.TestCase):
         return code, out + said
 
     def await_refusal(self, host, *words):
-        """ctl exits with the same code if it does not reach the host in time."""
+        """ctl also fails if it does not reach the host in time, and is then run again."""
         before = self.log(host).count('may not ask for')
 
         def is_refused():
             code, said = self.ctl('web', *words)
+            if code == ctl.UNKNOWN and 'in time' in said:
+                return False
             self.assertEqual(code, ctl.REFUSED, (words, said))
             return self.log(host).count('may not ask for') > before
         nodes.await_until(f'the refusal of {words}', is_refused, 100)

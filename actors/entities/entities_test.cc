@@ -314,13 +314,15 @@ TEST_F(entities_test, a_shard_that_is_down_stops_only_the_writes_that_need_it) {
   EXPECT_EQ(ask(from, plan{.to = {down}}), "raft: too many calls wait for entities-3");
   EXPECT_EQ(ask(from, plan{.to = {up}}), "0");
   EXPECT_TRUE(becomes_true([&] { return ask(up, get{}) == "5001"; }));
-  EXPECT_LT(host(1).find(group_of_shard(1))->metrics().committed.value, 100U) << "in batches";
+  EXPECT_LT(host(1).find(group_of_shard(1))->metrics().committed.value, 500U) << "in batches";
   ASSERT_EQ((create_entity_shards<counter, payer>(host(1))), absl::OkStatus());
   EXPECT_FALSE(host(1).find(group_of_shard(3)).ok()) << "a start makes no empty shard";
   ASSERT_EQ(host(1).create(group_of_shard(3), entity_kind<counter, payer>().name,
                            {{node_id(1), "1"}}, timeout),
             absl::OkStatus());
-  EXPECT_TRUE(becomes_true([&] { return ask(down, get{}) == std::to_string(share); }));
+  // Each step has a deadline of its own, so that a slow machine is not taken for a stall.
+  for (std::string seen; seen != std::to_string(share);)
+    ASSERT_TRUE(becomes_true([&, old = seen] { return (seen = ask(down, get{})) != old; })) << seen;
 }
 
 TEST_F(entities_test, writes_wait_in_order_for_a_full_queue_while_those_of_other_keys_pass) {

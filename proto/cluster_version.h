@@ -31,8 +31,12 @@ enum class cluster_version : uint16_t {
   set_aside_calls = 6,  // a shard keeps a call that it cannot handle yet, and responds later
   task_attempts = 6,    // a shard logs when an attempt begins, and remembers erased entities
   entity_rows = 6,      // a shard logs changes of rows
+  // Release 0.8.0.
+  call_outcomes = 7,  // a call may allow that its failure is dropped, and fail-calls claims nothing
+  initial_states = 7,  // the agreed types have the initial state of each entity
+  served_time = 7,     // windows and retentions leave out the time of an outage
 
-  newest = 6,  // of this release
+  newest = 7,  // of this release
 };
 
 // Releases up to this version do not know the cluster version. They run on in a cluster that has

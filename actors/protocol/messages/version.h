@@ -3,6 +3,6 @@
 
 namespace troupe {
 
-inline constexpr const char* version = "0.7.0";
+inline constexpr const char* version = "0.8.0";
 
 }  // namespace troupe

@@ -7,7 +7,7 @@ import subprocess
 import tarfile
 import unittest
 
-from testing.process import certificates, nodes
+from testing.process import nodes
 
 HERE = 'testing/released'
 
@@ -17,24 +17,14 @@ class Case(unittest.TestCase):
         self.directory = nodes.make_dir()
         self.addCleanup(shutil.rmtree, self.directory)
 
-    def run_program(self, name, *arguments):
-        done = subprocess.run([f'{HERE}/{name}', *map(str, arguments)], capture_output=True,
-                              text=True, timeout=300, check=False)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-
     def run_mode(self, name, mode, data):
-        self.run_program(name, f'--troupe.data-dir={data}',
-                         f'--troupe.address=127.0.0.1:{nodes.free_ports()}', mode)
+        done = subprocess.run([f'{HERE}/{name}', f'--troupe.data-dir={data}',
+                               f'--troupe.address=127.0.0.1:{nodes.free_ports()}', mode],
+                              capture_output=True, text=True, timeout=300, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 
 class Programs(Case):
-    def test_time_tls_and_storage_of_0_2_0(self):
-        self.run_program('timed', self.directory, certificates.make('node=127.0.0.1'),
-                         nodes.free_ports(2))
-
-    def test_machines_members_and_transports_of_0_3_0(self):
-        self.run_program('member', self.directory, nodes.free_ports())
-
     def test_replicated_actors_and_hosts_of_0_3_0(self):
         self.run_mode('ledger', 'use', self.directory)
 

@@ -4,7 +4,6 @@ Protobuf allows each file name only once in a process, so protoc sees this folde
 """
 
 load("@rules_cc//cc:defs.bzl", "cc_library")
-load("//tools:moved_headers.bzl", "forwarding_headers")
 
 def schema(name, imports = [], **kwargs):
     """Defines `<name>_cc_proto`, with the header troupe/proto/<name>.pb.h.
@@ -27,11 +26,10 @@ def schema(name, imports = [], **kwargs):
         ]),
         tools = ["//third_party:protoc"],
     )
-    released = forwarding_headers(name + "_released", {name + ".pb.h": stem + ".pb.h"})
     cc_library(
         name = name + "_cc_proto",
         srcs = ["generated/%s.pb.cc" % stem],
-        hdrs = ["generated/%s.pb.h" % stem] + released,
+        hdrs = ["generated/%s.pb.h" % stem],
         includes = ["generated"],
         deps = [":%s_cc_proto" % each for each in imports] + ["//third_party:protobuf"],
         **kwargs

@@ -1,9 +1,9 @@
-"""prefixed_headers: for each key of `paths`, a header troupe/KEY that includes the source file at its value."""
+"""prefixed_headers: for each of `paths`, a header troupe/PATH that includes the source file."""
 
 def _impl(ctx):
     headers = []
-    for name, path in ctx.attr.paths.items():
-        header = ctx.actions.declare_file("troupe/" + name)
+    for path in ctx.attr.paths:
+        header = ctx.actions.declare_file("troupe/" + path)
 
         # A relative path, because a search could find a program's file of the same name first.
         steps = [".."] * header.path.count("/") + [ctx.label.workspace_root, path]
@@ -11,4 +11,4 @@ def _impl(ctx):
         headers.append(header)
     return [DefaultInfo(files = depset(headers))]
 
-prefixed_headers = rule(implementation = _impl, attrs = {"paths": attr.string_dict()})
+prefixed_headers = rule(implementation = _impl, attrs = {"paths": attr.string_list()})

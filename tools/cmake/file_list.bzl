@@ -12,17 +12,7 @@ def _impl(ctx):
         text += _variable(part + "_units", ["\n    ".join([f.path for f in unit.files]) for unit in units])
     own = [file for file in parts.headers if not file.owner.workspace_name]
     text += _variable("headers", [file.path for file in own if file.is_source])
-
-    # Those of moved_headers.bzl. CMake makes the other generated headers itself.
-    moved = sorted([f for f in own if not f.is_source and f.owner.package not in ["proto", "proto/include"]])
-    ctx.actions.run_shell(
-        command = r"""exec >"$1"; printf '%sset(troupe_moved_headers\n' "$2"
-            for file in "${@:3}"; do echo "  \"${file#*/bin/}=$(cut -s -d'"' -f2 "$file")\""; done
-            echo ')'""",
-        arguments = [ctx.outputs.out.path, text] + [file.path for file in moved],
-        inputs = moved,
-        outputs = [ctx.outputs.out],
-    )
+    ctx.actions.write(ctx.outputs.out, text)
 
 cmake_file_list = rule(
     implementation = _impl,

@@ -3,9 +3,7 @@
 _SCHEMAS = "proto/generated/troupe/"
 
 def _is_installed(header):
-    """Leaves out precompiled headers, and those that forward to or from troupe/…."""
-    if header.basename.endswith(".pb.h"):
-        return header.short_path.startswith(_SCHEMAS)
+    """Leaves out precompiled headers, and those that forward from troupe/…."""
     return ".precompiled." not in header.dirname and header.owner.package != "proto/include"
 
 def _impl(ctx):

@@ -105,7 +105,7 @@ class raft {
  public:
   // How many calls of with_state_machine and of the functions under "the node" may be under way at
   // once. Further ones are answered with `busy`. So are waits beyond observed::most_waits, and
-  // writes and reads beyond intake::bound, which is 32 MiB.
+  // writes and reads beyond 32 MiB of each.
   static constexpr size_t most_asked = 1024;
 
   // -- writes -----------------------------------------------------------------------------------

@@ -116,9 +116,6 @@ class tls_settings {
   absl::Status refresh();
   // Calls `refresh`, and logs its error unless the last call had the same.
   void refresh_or_warn();
-  // Does so every second, in a thread of its own because the disk may hang, until these settings
-  // are gone.
-  static void keep_fresh(const std::shared_ptr<tls_settings>& settings);
 
   // Why peers with the same authorities refuse the own certificate, if it is to be for this host;
   // else nothing.

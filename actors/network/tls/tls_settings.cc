@@ -1,7 +1,6 @@
 #include <sys/stat.h>
 
 #include <chrono>
-#include <thread>
 #include <utility>
 
 #include <openssl/ssl.h>
@@ -97,16 +96,6 @@ void tls_settings::refresh_or_warn() {
   lock.unlock();
   if (is_new && !status.ok())
     TROUPE_EVENT(warn) << "the old certificate stays in use: " << status.message();
-}
-
-// For released programs. The library uses ../certificate_watcher.h.
-void tls_settings::keep_fresh(const std::shared_ptr<tls_settings>& settings) {
-  std::thread([watched = std::weak_ptr(settings)] {
-    while (const auto now = watched.lock()) {
-      now->refresh_or_warn();
-      std::this_thread::sleep_for(std::chrono::seconds(1));
-    }
-  }).detach();
 }
 
 // A handshake with itself applies every rule that a peer applies, in both roles.

@@ -24,10 +24,4 @@ using outcome_callback = absl::AnyInvocable<void(const outcome&)>;
 // The command is committed under this log id, but not applied yet.
 using commit_callback = absl::AnyInvocable<void(const log_id&)>;
 
-struct intake {
-  // The most bytes of writes, and again of reads, that may wait in a handle: the items, and for
-  // each callback its own size and an estimate of what it holds. A larger call is `too_large`.
-  static constexpr size_t bound = 32 << 20;
-};
-
 }  // namespace troupe

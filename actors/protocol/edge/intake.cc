@@ -31,9 +31,9 @@ size_t edge_intake::cost_of(const load& l) {
 
 std::optional<edge_intake::pushed> edge_intake::refuse(size_t payload, size_t cost) const {
   if (closed_) return pushed::closed;
-  if (payload > intake::bound) return pushed::too_large;
+  if (payload > bound) return pushed::too_large;
   // An item whose costs alone are over the bound is taken when nothing else waits.
-  if (bytes_ > 0 && bytes_ + cost > intake::bound) return pushed::full;
+  if (bytes_ > 0 && bytes_ + cost > bound) return pushed::full;
   return std::nullopt;
 }
 

@@ -16,9 +16,13 @@
 
 namespace troupe {
 
-// Holds up to intake::bound. Thread safe.
+// Thread safe.
 class edge_intake {
  public:
+  // The most bytes that may wait: the items, and for each callback its own size and an estimate of
+  // what it holds. A larger call is `too_large`.
+  static constexpr size_t bound = 32 << 20;
+
   // All items of a load have the same terms; other terms start a new load.
   struct terms {
     leader_id only_under;                      // of commands

@@ -26,7 +26,7 @@ TEST(intake_test, commands_without_a_byte_are_bounded_by_what_waits_with_them) {
   edge_intake in;
   const auto push = [&] { return in.push("", {}, [](const answer&) {}, {}); };
   const size_t most = fill(push);
-  EXPECT_LE(most * sizeof(callback), intake::bound);
+  EXPECT_LE(most * sizeof(callback), edge_intake::bound);
   EXPECT_GT(most, 100'000u);
   drain(in);
   EXPECT_EQ(fill(push), most) << "what was taken is free again";
@@ -55,14 +55,14 @@ TEST(intake_test, empty_loads_are_bounded) {
     return in.push(std::move(l));
   };
   const size_t most = fill(push);
-  EXPECT_LE(most * sizeof(edge_intake::load), intake::bound);
+  EXPECT_LE(most * sizeof(edge_intake::load), edge_intake::bound);
   drain(in);
   EXPECT_EQ(fill(push), most);
 }
 
 TEST(intake_test, bytes_are_bounded_and_what_can_never_fit_is_told_apart) {
   edge_intake in;
-  const std::string half(intake::bound / 2, 'x'), all(intake::bound, 'x');
+  const std::string half(edge_intake::bound / 2, 'x'), all(edge_intake::bound, 'x');
   EXPECT_EQ(in.push(half, {}, {}, {}), pushed::first);
   EXPECT_EQ(in.push(half, {}, {}, {}), pushed::full) << "with what it costs besides";
   EXPECT_EQ(in.push(all + "x", {}, {}, {}), pushed::too_large);

@@ -202,7 +202,7 @@ TEST_F(raft_observe_test, waits_are_bounded) {
 
 TEST_F(raft_observe_test, a_command_too_many_is_busy_and_nothing_happened) {
   start_led(1, members_of({1}));
-  const std::string much(intake::bound / 2, 'x');
+  const std::string much(edge_intake::bound / 2, 'x');
   auto first = nodes_[0].write(much);
   EXPECT_EQ(at_once(nodes_[0].write(much)).code, raft_errc::busy);
   EXPECT_EQ(got(std::move(first)).result, "1");

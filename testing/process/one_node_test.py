@@ -63,7 +63,7 @@ class OneNodeTest(unittest.TestCase):
         self.assertIn('--cluster=', self.node.log())
 
     def test_sizes_and_switches_reach_it(self):
-        self.node.flags += ['--under_way=1']
+        self.node.flags += ['--max_pending_bytes=1']
         self.node.start()
         with self.assertRaisesRegex(resp.Error, '^BUSY'):
             self.node.call_once('SET', 'greeting', 'hello')

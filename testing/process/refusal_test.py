@@ -67,7 +67,7 @@ class RefusalTest(unittest.TestCase):
             'election_timeout_max': ['', 'x', '0', '1ms', '11m', 'inf'],
             'heartbeat_interval': ['', 'x', '0', '-1ms', '150ms', '1h', 'inf'],
             'clock_drift': ['', 'x', '0.9', '11', 'nan', 'inf', '-1'],
-            'caught_up_within': ['', 'x', '-1'],
+            'max_promotion_lag': ['', 'x', '-1'],
             'join': ['http://a:1', 'a:1;b:2', ':7101', '127.0.0.1:0'],
             'log_level': ['', 'loud', '3'],
         }

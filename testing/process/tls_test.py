@@ -20,7 +20,7 @@ class TlsTest(unittest.TestCase):
         cluster = nodes.three_nodes(self)
         running = load.Load('moving', cluster)
         # First all learn to speak both, then none speaks without TLS any more.
-        for more in (['--tls_plain_too'], []):
+        for more in (['--tls_allow_plaintext'], []):
             for node in cluster:
                 self.restart(node, *certificates.flags(self.files), *more)
                 last = nodes.await_leader(cluster).status()['last_log_index']

@@ -33,11 +33,9 @@ using flags_by_name = std::map<std::string, known_flag, std::less<>>;
 // The flag that names the file of settings, in tools that have one.
 constexpr std::string_view config_flag = "config";
 
-flags_by_name flags_and_aliases(const program& p) {
+flags_by_name known_flags(const program& p) {
   flags_by_name found;
   for (const auto& flag : flags_of(p)) found.emplace(flag.name, flag);
-  for (const auto& [alias, name] : p.aliases)
-    if (found.contains(name)) found.emplace(alias, found.at(name));
   return found;
 }
 
@@ -100,11 +98,9 @@ std::vector<std::string> names(const flags_by_name& flags) {
   std::printf("%s\n\nFlags:\n", p.usage.c_str());
   for (const auto& flag : flags_of(p)) {
     const auto &name = flag.name, &standard = flag.by_default;
-    auto text = flag.help;
-    for (const auto& [alias, of] : p.aliases)
-      if (of == name) absl::StrAppend(&text, "; alias: --", alias);
     std::printf("  --%s%s\n      %s\n", name.c_str(),
-                standard.empty() ? "" : absl::StrCat(" (", standard, ")").c_str(), text.c_str());
+                standard.empty() ? "" : absl::StrCat(" (", standard, ")").c_str(),
+                flag.help.c_str());
   }
   std::exit(0);
 }
@@ -174,10 +170,8 @@ std::vector<setting> read_environment(const program& p, const flags_by_name& kno
   if (p.variables.empty()) return found;
   for (const auto& [name, flag] : known) {
     const auto variable = p.variables + absl::AsciiStrToUpper(name);
-    // Aliases come first, so that the present name wins.
     if (const char* value = std::getenv(variable.c_str()))
-      found.insert(p.aliases.contains(name) ? found.begin() : found.end(),
-                   {&flag, variable, value});
+      found.push_back({&flag, variable, value});
   }
   warn_of_slips(p, known);
   return found;
@@ -236,7 +230,7 @@ std::string did_you_mean(std::string_view word, std::span<const std::string> kno
 
 std::vector<std::string> parse_flags(const program& p, int argc, char** argv) {
   open_standard_descriptors();
-  const auto known = flags_and_aliases(p);
+  const auto known = known_flags(p);
   std::vector<std::string> words;
   std::vector<setting> line;
   for (int i = 1; i < argc; ++i) {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -27,8 +26,6 @@ struct program {
   // What the names of the environment's variables begin with that set flags: with "TROUPE_",
   // $TROUPE_ID sets --id. Empty: none does.
   std::string variables = "";
-  // Former names of flags, each with the present one. They work wherever that does.
-  std::map<std::string, std::string> aliases = {};
   std::vector<options::option> options = {};  // beside the flags of the folder
 };
 

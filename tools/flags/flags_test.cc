@@ -24,8 +24,7 @@ namespace {
 void parse(std::vector<std::string> line) {
   std::vector<char*> argv{const_cast<char*>("tool")};
   for (auto& word : line) argv.push_back(word.data());
-  parse_flags({"tool", "", "tools/flags/", "TOOL_", {{"old_count", "members"}}},
-              static_cast<int>(argv.size()), argv.data());
+  parse_flags({"tool", "", "tools/flags/", "TOOL_"}, static_cast<int>(argv.size()), argv.data());
 }
 
 // A variable of the environment, for as long as this lives.
@@ -94,23 +93,6 @@ TEST(Flags, AVariableOfTheEnvironmentThatSetsNoFlagStopsNothing) {
   parse({});
   EXPECT_EQ(testing::internal::GetCapturedStderr(),
             "tool: TOOL_MEMBER: sets no flag, did you mean 'TOOL_MEMBERS'?\n");
-}
-
-TEST(Flags, AFormerNameWorksWhereverThePresentOneDoes) {
-  const absl::FlagSaver as_they_were;
-  const auto members_with = [](std::vector<std::string> line) {
-    parse(std::move(line));
-    return absl::GetFlag(FLAGS_members);
-  };
-  EXPECT_EQ(members_with({"--old-count=2"}), 2u);
-  EXPECT_EQ(as_given("--members: too few"), "--old-count: too few");
-  EXPECT_EQ(members_with({"--config=" + file_with("Old-Count = 3")}), 3u);
-  const variable former("TOOL_OLD_COUNT", "4");
-  EXPECT_EQ(members_with({}), 4u);
-  const variable present("TOOL_MEMBERS", "5");
-  EXPECT_EQ(members_with({}), 5u);
-  EXPECT_EXIT(parse({"--config=" + file_with("members = 1\nold_count = 2")}),
-              testing::ExitedWithCode(2), "line 2: old_count: an earlier line sets members");
 }
 
 TEST(Flags, SwitchesAndDurationsAreReadAsPeopleTypeThem) {

@@ -348,11 +348,7 @@ program node_program() {
   program node{"node",
                "A node of a durable, replicated key-value store that speaks Redis' protocol.\n"
                "With no flags: a one-node cluster, ready to use.",
-               "tools/node/",
-               "TROUPE_",
-               {{"under_way", "max_pending_bytes"},
-                {"caught_up_within", "max_promotion_lag"},
-                {"tls_plain_too", "tls_allow_plaintext"}}};
+               "tools/node/", "TROUPE_"};
   for (const auto& section : options::option_table(values()))
     for (auto o : section.options) {
       if (!o.at_redis_node.empty()) o.help += "; " + o.at_redis_node;

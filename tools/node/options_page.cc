@@ -1,5 +1,4 @@
 // Prints tools/docs/reference/options.md, from the library's table and the Redis node's own flags.
-#include <algorithm>
 #include <iostream>
 
 #include "absl/strings/str_cat.h"
@@ -20,10 +19,8 @@ the same options from [CAF's command line and file](operating.md#options), as `-
 std::string code(const std::string& text) { return text.empty() ? "" : "`" + text + "`"; }
 
 std::string name_in_programs(const options::option& o) {
-  auto name = o.name;
-  std::ranges::replace(name, '_', '-');
   const auto users = o.used_by & options::programs;
-  return absl::StrCat(code(name), o.caf_alias.empty() ? "" : ", ", code(o.caf_alias),
+  return absl::StrCat(code(o.name_in_programs()),
                       users == options::members ? " (not at a host)" : "");
 }
 

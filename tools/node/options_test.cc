@@ -24,10 +24,11 @@ void expect_refused(const std::string& flag, const std::string& line) {
 }
 
 TEST(options_test, a_node_gets_what_the_flags_say) {
-  const auto flags = read(
-      {"--election_timeout_min=1s", "--election_timeout_max=2s", "--heartbeat_interval=300ms",
-       "--batch=11", "--under_way=12", "--window=13", "--caught_up_within=14", "--clock_drift=1.5",
-       "--elections=false", "--heartbeats=false", "--leader_restore=false", "--scrub=15"});
+  const auto flags =
+      read({"--election_timeout_min=1s", "--election_timeout_max=2s", "--heartbeat_interval=300ms",
+            "--batch=11", "--max_pending_bytes=12", "--window=13", "--max_promotion_lag=14",
+            "--clock_drift=1.5", "--elections=false", "--heartbeats=false",
+            "--leader_restore=false", "--scrub=15"});
   ASSERT_TRUE(flags.ok()) << flags.status();
   const auto& c = flags->front().config;
   EXPECT_EQ(c.timing.election_timeout_min, 1s);

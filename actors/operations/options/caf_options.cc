@@ -10,6 +10,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "actors/operations/options/option_table.h"
 #include "actors/runtime/compat/options.h"
 #include "actors/runtime/tuned_scheduler.h"
@@ -20,25 +21,13 @@ namespace {
 
 using options::option;
 
-std::string with_dashes(std::string name) {
-  std::ranges::replace(name, '_', '-');
-  return name;
-}
-
 // By their names in the group "troupe".
 std::vector<std::pair<std::string, option>> options_of_programs(options::option_values& values) {
   std::vector<std::pair<std::string, option>> all;
   for (const auto& section : options::option_table(values))
-    for (const auto& o : section.options) {
-      if ((o.used_by & options::programs) == 0) continue;
-      all.emplace_back(with_dashes(o.name), o);
-      if (!o.caf_alias.empty()) all.emplace_back(o.caf_alias, o);
-    }
+    for (const auto& o : section.options)
+      if ((o.used_by & options::programs) != 0) all.emplace_back(o.name_in_programs(), o);
   return all;
-}
-
-absl::Status wrong_option(const std::string& name, absl::string_view why) {
-  return absl::InvalidArgumentError(absl::StrCat(with_dashes(name), why));
 }
 
 // Another group may be the program's own, with such names as `address`.
@@ -98,8 +87,7 @@ void add_options(caf::config_option_set& custom_options) {
   options::option_values defaults;
   for (const auto& [name, o] : options_of_programs(defaults)) {
     const auto by_default = o.value_as_text();
-    auto help = by_default.empty() ? o.help : absl::StrCat(o.help, " (", by_default, ")");
-    if (name == o.caf_alias) help = "the same as " + with_dashes(o.name);
+    const auto help = by_default.empty() ? o.help : absl::StrCat(o.help, " (", by_default, ")");
     // A flag of CAF takes no value, so it cannot be switched off.
     if (std::holds_alternative<bool*>(o.variable) && by_default == "false")
       compat::add_typed_option<bool>(custom_options, "troupe", name, help);
@@ -124,8 +112,7 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
       return absl::InvalidArgumentError(absl::CHexEscape(name) +
                                         ": is no option of the group troupe");
     const auto& o = found->second;
-    if (!given.insert(o.name).second)
-      return wrong_option(o.name, ": does not go with its other name, " + o.caf_alias);
+    given.insert(o.name);
     TROUPE_TRY(set_from(name, text, o));
   }
   for (const auto& [name, o] : known)
@@ -137,7 +124,8 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
   if (made.ok()) return made;
   const std::string error(made.status().message());
   const auto colon = error.find(':');
-  return wrong_option(error.substr(0, colon), error.substr(colon));
+  return absl::InvalidArgumentError(absl::StrReplaceAll(error.substr(0, colon), {{"_", "-"}}) +
+                                    error.substr(colon));
 }
 
 }  // namespace troupe

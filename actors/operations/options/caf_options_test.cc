@@ -42,9 +42,9 @@ TEST(caf_options_test, the_released_names_keep_their_meaning) {
 }
 
 TEST(caf_options_test, a_program_has_the_options_of_the_redis_node_and_those_of_hosts) {
-  const auto o = parsed({"raft-address=a:1", "snapshot-after-bytes=3mb", "keep-entries=7",
-                         "voter=false", "balance-leaders=false", "log-budget=1.5 GiB",
-                         "election-timeout-min=1s", "skip-entries=orders:9", "compression=3"})
+  const auto o = parsed({"address=a:1", "snapshot-after-bytes=3mb", "keep-entries=7", "voter=false",
+                         "balance-leaders=false", "log-budget=1.5 GiB", "election-timeout-min=1s",
+                         "skip-entries=orders:9", "compression=3"})
                      .value();
   EXPECT_EQ(o.address, "a:1");
   EXPECT_EQ(o.node.compaction.snapshot_after_bytes, MiB(3));
@@ -86,14 +86,14 @@ TEST(caf_options_test, a_list_counts_and_a_misspelled_group_is_refused) {
 
 // NOLINTBEGIN(concurrency-mt-unsafe): the test has one thread
 TEST(caf_options_test, a_variable_sets_what_the_config_leaves_out) {
-  ::setenv("TROUPE_RAFT_ADDRESS", "a:1", 1);
+  ::setenv("TROUPE_ADDRESS", "a:1", 1);
   ::setenv("TROUPE_REPLACE_AFTER", "2min", 1);
   EXPECT_EQ(parsed({}).value().address, "a:1");
   EXPECT_EQ(parsed({"address=b:1"}).value().address, "b:1");
   EXPECT_EQ(parsed({}).value().management.replace_after, 2min);
   ::setenv("TROUPE_REPLACE_AFTER", "soon", 1);
   EXPECT_TRUE(error_for({}).starts_with("TROUPE_REPLACE_AFTER: 'soon' is not"));
-  ::unsetenv("TROUPE_RAFT_ADDRESS");
+  ::unsetenv("TROUPE_ADDRESS");
   ::unsetenv("TROUPE_REPLACE_AFTER");
 }
 // NOLINTEND(concurrency-mt-unsafe)
@@ -102,8 +102,6 @@ TEST(caf_options_test, a_mistake_is_named_as_the_option_is_spelled) {
   EXPECT_EQ(error_for({"keep-bytes=much"}),
             "keep-bytes: 'much' is not a size such as 64MiB or 4096");
   EXPECT_EQ(error_for({"max-pending-bytes=0"}), "max-pending-bytes: must be at least 1");
-  EXPECT_EQ(error_for({"address=a:1", "raft-address=a:2"}),
-            "raft-address: does not go with its other name, address");
   EXPECT_EQ(error_for({"election-timeout=1s", "heartbeat-interval=5ms"}),
             "election-timeout: does not go with the options that it sets");
   EXPECT_EQ(error_for({}, "data_dir=\"x\"\n"), "data_dir: is no option of the group troupe");

@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/time/time.h"
 #include "actors/operations/options/value_text.h"
 #include "storage/env/home_directory.h"
@@ -72,6 +73,10 @@ const char* option::kind_of_value() const {
                                    "a duration such as 5s or 150ms"};
   static_assert(std::size(kinds) == std::variant_size_v<decltype(variable)>);
   return kinds[variable.index()];
+}
+
+std::string option::name_in_programs() const {
+  return caf_name.empty() ? absl::StrReplaceAll(name, {{"_", "-"}}) : caf_name;
 }
 
 }  // namespace troupe::options

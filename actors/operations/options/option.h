@@ -29,8 +29,10 @@ struct option {
   // The variable's value, as set() reads it.
   std::string value_as_text() const;
   const char* kind_of_value() const;
+  // Its name in CAF's group `troupe`, with dashes.
+  std::string name_in_programs() const;
 
-  // As the Redis node spells it. CAF's option has the prefix `troupe.`, and dashes.
+  // As the Redis node spells it.
   std::string name;
   std::variant<std::string*, path_variable, bool*, uint64_t*, uint32_t*, double*, byte_count*,
                duration*>
@@ -38,7 +40,7 @@ struct option {
   std::string help;
   users used_by = everyone;
   std::string at_redis_node = {};  // what differs there; it follows the help
-  std::string caf_alias = {};      // a released name of CAF's option
+  std::string caf_name = {};       // empty: `name`
 };
 
 }  // namespace troupe::options

@@ -8,7 +8,6 @@
 #include "../proto/frames.h"
 #include "../proto/ids.h"
 #include "../proto/machine_entries.h"
-#include "wrapper_hooks.h"
 
 namespace troupe {
 
@@ -17,8 +16,10 @@ namespace core {
 class membership;  // actors/core/membership.h
 }
 
-class machine_features : public wrapper_hooks {
+class machine_features {
  public:
+  virtual ~machine_features() = default;
+
   // -- for a machine that wants to know the members -----------------------------------------------
 
   // The members from the log entry `at` on. Called for each committed membership, in log order
@@ -106,7 +107,7 @@ class machine_features : public wrapper_hooks {
   // log, as it could be after a power cut when the log is not synced. It must belong to this node's
   // log and no other, so a machine keeps `log_storage::incarnation` with its state. 0, as of a
   // machine in memory: everything is applied.
-  log_index applied() const override { return {}; }
+  virtual log_index applied() const { return {}; }
   // The next entries, up to `last`, hold no commands. The machine only counts them as applied.
   virtual void skip(log_index /*last*/) {}
   // Whether calls wait for a disk, so that the state_machine actor needs a thread of its own.

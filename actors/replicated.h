@@ -14,7 +14,6 @@
 #include "exactly_once.h"
 #include "group_host.h"
 #include "member.h"
-#include "replicated/actor_machine.h"  // released programs get it from here
 #include "replicated_actor.h"
 
 namespace troupe {

@@ -5,6 +5,7 @@
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/machine/shard_machine.h"
 #include "actors/entities/release_0_5/request_machine.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated/actor_snapshot.h"
 #include "proto/check.h"
 #include "storage/try.h"
@@ -22,7 +23,7 @@ class hosted_format final : public shard_format {
   }
 };
 
-class hosted_shard final : public machine {
+class hosted_shard final : public machine, public wrapper_hooks {
  public:
   hosted_shard(const shard_program& program, std::string group,
                std::shared_ptr<shard_accounting> shared)

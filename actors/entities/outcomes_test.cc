@@ -1,6 +1,7 @@
 // What a leader logs for requests, timers and calls, and what a follower makes of it.
 #include "absl/strings/match.h"
 #include "actors/entities/outcomes_fixture.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -130,7 +131,7 @@ TEST_F(outcomes_test, the_switch_keeps_states_timers_and_failures_and_asks_for_a
   ASSERT_EQ((restart<counter, buyer>(follower_)), absl::OkStatus());
   now_ += 1;
   EXPECT_EQ(write_all({to("a", plan{.cancel = 2}), to("b", add{5})}), (texts{"1", "5"}));
-  EXPECT_EQ(follower_->unreadable_up_to(), log_index(3));
+  EXPECT_EQ(hooks_of(*follower_).unreadable_up_to(), log_index(3));
   EXPECT_EQ(failures().count, 1U);
   pass(entity_write::retry_ms);
   EXPECT_EQ(read("a") + " " + read("b"), "11 6");

@@ -10,6 +10,7 @@
 #include "actors/entities/hosted_shard.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/entities/sample_entities.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated/types/own_request.h"
 
 // Two releases of one entity. The second appends fields to the state, to a struct in it and to a
@@ -338,7 +339,7 @@ TEST_F(request_log_test, the_switch_to_outcomes_keeps_entities_timers_and_calls)
   const auto of_requests = machine_->begin_snapshot();
   has_outcomes_ = true;
   EXPECT_EQ(tell("a", add{100}), "101");
-  EXPECT_EQ(machine_->unreadable_up_to(), log_index(2));
+  EXPECT_EQ(hooks_of(*machine_).unreadable_up_to(), log_index(2));
   EXPECT_EQ(poll().of_target.size(), 1U);
   pass(10);
   EXPECT_EQ(total_of("a"), "111");

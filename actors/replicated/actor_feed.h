@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "../wrapper_hooks.h"
-#include "types/program_types.h"
+#include "actors/protocol/state/wrapper_hooks.h"
+#include "actors/replicated/types/program_types.h"
 
 namespace troupe {
 

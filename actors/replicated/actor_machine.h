@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "library_machine.h"
+#include "actors/replicated/library_machine.h"
 
 namespace troupe {
 

@@ -5,14 +5,15 @@
 #include <string>
 #include <string_view>
 
-#include "../machine.h"
-#include "library_state.h"
-#include "open_envelope.h"
-#include "types/actor_description.h"
+#include "actors/machine.h"
+#include "actors/protocol/state/wrapper_hooks.h"
+#include "actors/replicated/library_state.h"
+#include "actors/replicated/open_envelope.h"
+#include "actors/replicated/types/actor_description.h"
 
 namespace troupe {
 
-class library_machine : public machine {
+class library_machine : public machine, public wrapper_hooks {
  public:
   void apply(log_index first, frames_view commands, frames& results) override;
   void query(std::string_view question, frames& results) override;

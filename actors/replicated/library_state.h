@@ -4,11 +4,11 @@
 
 #include <optional>
 
-#include "../machine.h"
-#include "actor_feed.h"
-#include "effects/agenda.h"
-#include "idempotency_table.h"
-#include "types/agreed_types.h"
+#include "actors/machine.h"
+#include "actors/replicated/actor_feed.h"
+#include "actors/replicated/effects/agenda.h"
+#include "actors/replicated/idempotency_table.h"
+#include "actors/replicated/types/agreed_types.h"
 
 namespace troupe {
 

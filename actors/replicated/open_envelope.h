@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 
-#include "types/own_entries.h"
-#include "types/program_types.h"
+#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/program_types.h"
 
 namespace troupe {
 

@@ -13,6 +13,7 @@
 #include "actors/operations/service/run.h"
 #include "actors/protocol/edge/exit_failure.h"
 #include "actors/protocol/edge/exits.h"
+#include "actors/replicated/actor_machine.h"
 #include "actors/replicated/api/public_messages.h"
 #include "actors/replicated/connect.h"
 #include "actors/replicated/effects/call_courier.h"

@@ -2,6 +2,7 @@
 #include "actors/replicated.h"
 
 #include "actors/protocol/handle/raft_fixture.h"
+#include "actors/replicated/actor_machine.h"
 #include "actors/replicated/protobuf.h"
 #include "actors/replicated/sessions/front.h"
 #include "troupe/proto/wire.pb.h"

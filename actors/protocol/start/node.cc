@@ -17,6 +17,7 @@
 #include "actors/protocol/server/server.h"
 #include "actors/protocol/state/snapshot_sink.h"
 #include "actors/protocol/state/state_machine.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
@@ -40,7 +41,7 @@ void add_messages(caf::actor_system_config& config, exchange_list<Exchange...>) 
 // A log that has entries may be shorter than the machine's state for a while, after corruption. The
 // state_machine actor notices if the node ever leads with such a log.
 absl::Status check_machine(const node_options& o, const log_beginning& found) {
-  const auto applied = o.machine->applied_inside();
+  const auto applied = stored_by(*o.machine);
   const bool is_new = !o.storage->tail().last && !o.storage->saved_vote().leader && !found.newest;
   if (!applied || !is_new) return absl::OkStatus();
   return absl::FailedPreconditionError(

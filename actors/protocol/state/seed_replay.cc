@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/protocol/messages/membership_codec.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "storage/snapshots/seed.h"
 #include "storage/try.h"
 
@@ -36,7 +37,7 @@ class state_in_file final : public snapshot_source {
 absl::Status replay_batch(const batch& b, log_index applied, machine& to, machine_rules& rules) {
   constexpr uint32_t most_results = 256;
   if (b.time() && b.first_index() > applied) to.set_time(b.time());
-  rules.follow(b, b.last_index() <= to.applied_inside());
+  rules.follow(b, b.last_index() <= stored_by(to));
   if (b.kind() != batch_kind::commands) {
     to.skip(b.last_index());
     if (b.kind() == batch_kind::membership)
@@ -76,7 +77,7 @@ absl::Status replay_seed(storage::snapshot_reader& seed, machine& to, machine_ru
     TROUPE_TRY(go_on());
     TROUPE_TRY_LET(const auto b, batches.next());
     if (!b) break;
-    const bool held = b->last_index() <= std::max(applied, to.applied_inside());
+    const bool held = b->last_index() <= std::max(applied, stored_by(to));
     if (const auto why = rules.obstacle(*b, held); !why.empty())
       return absl::FailedPreconditionError("the restored log " + why);
     if (b->last_index() <= applied) {

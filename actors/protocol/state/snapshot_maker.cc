@@ -10,6 +10,7 @@ snapshot_maker::snapshot_maker(self_ptr self, context_ptr node, machine& of,
     : self_(self),
       node_(std::move(node)),
       machine_(of),
+      hooks_(hooks_of(of)),
       ready_(std::move(ready)),
       on_begin_(std::move(on_begin)) {}
 
@@ -62,7 +63,7 @@ void snapshot_maker::make_if_due() {
 
 void snapshot_maker::begin_if_due() {
   if (!node_->sink || build_ || !ready_()) return;
-  const bool due = (wanted_ && now_.last.last) || machine_.unreadable_up_to() > newest_ ||
+  const bool due = (wanted_ && now_.last.last) || hooks_.unreadable_up_to() > newest_ ||
                    core::snapshot_is_due(node_->compaction(), since_);
   if (due && self_->clock().now() >= not_before_) begin();
 }
@@ -87,7 +88,7 @@ caf::result<made_snapshot> snapshot_maker::on_make_snapshot() {
 
 std::unique_ptr<snapshot_source> snapshot_maker::begin_source() {
   try {
-    machine_.forget_effects(purged_);
+    hooks_.forget_effects(purged_);
     return machine_.begin_snapshot();
   } catch (const std::exception& e) {
     TROUPE_EVENT(warn) << "the state machine cannot begin a snapshot: " << e.what();

@@ -16,6 +16,7 @@
 #include "actors/machine.h"
 #include "actors/protocol/context/node_context.h"
 #include "actors/protocol/state/snapshot_build.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace troupe {
 
@@ -63,6 +64,7 @@ class snapshot_maker {
   self_ptr self_;
   context_ptr node_;
   machine& machine_;
+  wrapper_hooks& hooks_;
   std::function<bool()> ready_;
   std::function<void()> on_begin_;
   storage::snapshot_meta now_;  // the metadata of a snapshot that begins now

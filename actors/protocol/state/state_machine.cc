@@ -39,7 +39,7 @@ state_machine::state_machine(handle::pointer self, options o)
     : self_(self),
       options_(std::move(o)),
       held_(options_.hosted->applied()),
-      stored_(options_.hosted->applied_inside()),
+      stored_(stored_by(*options_.hosted)),
       rules_(*options_.hosted, options_.node->config),
       activity_(options_.recorder, options_.node->format, [self] { return self->clock().now(); }),
       results_(options_.recorder, options_.recorder.access().marks.sorted(), activity_,
@@ -140,7 +140,7 @@ void state_machine::on_server_news(const server_news& m) {
 void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
   options_.node->facts->machine.last_applied.store(snapshots_.position().last.last);
-  const auto unreadable = usable() ? options_.hosted->unreadable_up_to() : log_index();
+  const auto unreadable = usable() ? hooks_.unreadable_up_to() : log_index();
   auto news = news_;
   news.version = rules_.version();
   if (unreadable && unreadable <= snapshots_.newest()) news.unreadable = unreadable;

@@ -47,6 +47,7 @@
 #include "actors/protocol/state/snapshot_loader.h"
 #include "actors/protocol/state/snapshot_maker.h"
 #include "actors/protocol/state/subscribers.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace troupe {
 
@@ -138,6 +139,7 @@ class state_machine {
 
   handle::pointer self_;
   options options_;
+  const wrapper_hooks& hooks_ = hooks_of(*options_.hosted);
   log_index applied_;
   log_index committed_;
   const log_index held_;    // in the machine's state at the start

@@ -35,7 +35,7 @@ void subscribers::read(const request& r) {
   self_->request(node_.store, caf::infinite, read_log{r.from, r.most})
       .then(
           [this, r, applied = applied_](const log_slice& found) {
-            if (usable_() && r.from < machine_.effects_known_from()) return refuse(r);
+            if (usable_() && r.from < hooks_.effects_known_from()) return refuse(r);
             on_read(r, slice_of(r, found, applied));
           },
           [this, r](const caf::error&) { refuse(r); });
@@ -51,7 +51,7 @@ entry_slice subscribers::slice_of(const request& r, const log_slice& found,
                                   log_index applied) const {
   if (!usable_()) return {raft_errc::busy, {}, r.from};
   entry_slice slice{raft_errc::none, {}, r.from};
-  const auto read_effects = machine_.begin_reading_effects(r.from);
+  const auto read_effects = hooks_.begin_reading_effects(r.from);
   size_t bytes = 0;
   for (const auto& b : found.batches) {
     auto index = b->first_index();
@@ -76,10 +76,9 @@ entry_slice subscribers::slice_of(const request& r, const log_slice& found,
 
 std::vector<std::string> subscribers::commands_at(const batch& b, log_index at,
                                                   std::string_view entry,
-                                                  const machine::effect_reader& read) const {
+                                                  const wrapper_hooks::effect_reader& read) const {
   const bool took_effect = b.kind() == batch_kind::commands &&
-                           !node_.config.skip_entries.contains(at) &&
-                           machine_.took_effect(at, entry);
+                           !node_.config.skip_entries.contains(at) && hooks_.took_effect(at, entry);
   if (read) return read(at, took_effect ? std::optional(entry) : std::nullopt);
   if (took_effect) return {std::string(entry)};
   return {};
@@ -91,7 +90,7 @@ void subscribers::refuse(const request& r) {
   self_->request(node_.store, caf::infinite, describe_log{})
       .then(
           [this, r](const log_state& s) {
-            const auto known = usable_() ? machine_.effects_known_from() : log_index();
+            const auto known = usable_() ? hooks_.effects_known_from() : log_index();
             const auto first = std::max({s.purged.index.next(), known, r.from});
             on_read(r, {r.from < first ? raft_errc::purged : raft_errc::busy, {}, first});
           },

@@ -6,9 +6,9 @@
 #include <functional>
 #include <map>
 
-#include "actors/machine.h"
 #include "actors/protocol/context/node_context.h"
 #include "actors/protocol/messages/alarm.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace troupe {
 
@@ -20,9 +20,8 @@ class subscribers {
   static constexpr byte_count max_slice = MiB(16);
 
   // `usable`: whether the machine may be called now.
-  subscribers(self_ptr self, const node_context& node, const machine& of,
-              std::function<bool()> usable)
-      : self_(self), node_(node), machine_(of), usable_(std::move(usable)) {}
+  subscribers(self_ptr self, const node_context& node, machine& of, std::function<bool()> usable)
+      : self_(self), node_(node), hooks_(hooks_of(of)), usable_(std::move(usable)) {}
 
   // Takes the request that the actor is handling.
   void add(const read_entries& m);
@@ -43,12 +42,12 @@ class subscribers {
   void on_read(const request& r, entry_slice slice);
   entry_slice slice_of(const request& r, const log_slice& found, log_index applied) const;
   std::vector<std::string> commands_at(const batch& b, log_index at, std::string_view entry,
-                                       const machine::effect_reader& read) const;
+                                       const wrapper_hooks::effect_reader& read) const;
   void refuse(const request& r);
 
   self_ptr self_;
   const node_context& node_;
-  const machine& machine_;
+  const wrapper_hooks& hooks_;
   std::function<bool()> usable_;
   std::multimap<log_index, request> waiting_;
   log_index applied_;

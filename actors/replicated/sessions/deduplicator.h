@@ -11,6 +11,7 @@
 
 #include "actors/machine.h"
 #include "actors/protocol/recorder/result_hasher.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated/sessions/repeat_log.h"
 #include "actors/replicated/sessions/session_table.h"
 #include "actors/replicated/sessions/snapshot_section.h"
@@ -18,7 +19,7 @@
 
 namespace troupe {
 
-class deduplicator final : public machine {
+class deduplicator final : public machine, public wrapper_hooks {
  public:
   // Before machine version `since`, the deduplicator passes all commands through, and its snapshots
   // are those of the inner machine.
@@ -58,15 +59,15 @@ class deduplicator final : public machine {
     return !header_in(command) && !repeats_.has(at);
   }
   log_index effects_known_from() const override {
-    return std::max(log_index(repeats_.known_from), inner_->effects_known_from());
+    return std::max(log_index(repeats_.known_from), inner_hooks_.effects_known_from());
   }
   effect_reader begin_reading_effects(log_index from) const override {
-    return inner_->begin_reading_effects(from);
+    return inner_hooks_.begin_reading_effects(from);
   }
-  void forget_effects(log_index up_to) override { inner_->forget_effects(up_to); }
-  log_index unreadable_up_to() const override { return inner_->unreadable_up_to(); }
+  void forget_effects(log_index up_to) override { inner_hooks_.forget_effects(up_to); }
+  log_index unreadable_up_to() const override { return inner_hooks_.unreadable_up_to(); }
   log_index applied() const override { return storage_ != nullptr ? held_ : log_index(); }
-  log_index applied_inside() const override { return held_; }
+  std::optional<log_index> applied_inside() const override { return held_; }
   void skip(log_index last) override;
   bool blocks() const override { return inner_->blocks(); }
 
@@ -88,6 +89,7 @@ class deduplicator final : public machine {
   bool load(const session_storage::records& all);
 
   std::shared_ptr<machine> inner_;
+  wrapper_hooks& inner_hooks_ = hooks_of(*inner_);
   result_hasher results_{*inner_};
   session_storage* const storage_;  // null if the inner machine is no session_storage
   const log_index held_;            // the inner machine's applied index at the start

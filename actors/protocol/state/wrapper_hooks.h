@@ -1,5 +1,5 @@
-// What the node asks a machine that wraps another one, as the deduplicator does. Programs have no
-// need for it, but released ones may override these functions, so it is a base of every machine.
+// What the node asks the library's own machines beyond `machine`, such as the deduplicator, which
+// wraps another one. They derive from both classes; a program's machine gets the defaults.
 #pragma once
 
 #include <functional>
@@ -8,7 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "../proto/ids.h"
+#include "actors/machine.h"
+#include "proto/ids.h"
 
 namespace troupe {
 
@@ -33,10 +34,22 @@ class wrapper_hooks {
   // The log up to here must not be replayed again, also not by a node that joins. So the node takes
   // a snapshot unless it has one that far, and purges these entries.
   virtual log_index unreadable_up_to() const { return {}; }
-  // What the inner machine has applied, if the wrapper needs the log again for itself. The node
-  // refuses a log that ends before it.
-  virtual log_index applied_inside() const { return applied(); }
-  virtual log_index applied() const = 0;  // see machine_features
+  // What the inner machine has applied, if the wrapper needs the log again for itself.
+  virtual std::optional<log_index> applied_inside() const { return std::nullopt; }
 };
+
+// The machine's own hooks, or the defaults. The cast is slow, so keep the result.
+inline wrapper_hooks& hooks_of(machine& m) {
+  static wrapper_hooks defaults;
+  auto* own = dynamic_cast<wrapper_hooks*>(&m);
+  return own != nullptr ? *own : defaults;
+}
+
+// The last entry that the machine, or the one inside it, has on its own disk. The node refuses a
+// log that ends before it.
+inline log_index stored_by(machine& m) {
+  const auto inside = hooks_of(m).applied_inside();
+  return inside ? *inside : m.applied();
+}
 
 }  // namespace troupe

@@ -5,7 +5,6 @@ begin with that."""
 import json
 import os
 import pathlib
-import re
 import threading
 import unittest
 
@@ -80,15 +79,15 @@ class WalletsTest(unittest.TestCase):
             self.replace(first, FIRST)
             self.replace(first, NEWER)
         self.pay_during(first, lambda: self.succeed('upgrade'))
-        self.assertEqual({g['cluster_version'] for g in self.of_groups('upgrade').values()}, {6})
+        self.assertEqual({g['cluster_version'] for g in self.of_groups('upgrade').values()}, {7})
         self.assertEqual(len(self.of_groups('versions')), 5)
         self.drop_the_failure()
         if FIRST != NEWER:
             first.end()
             first.command[0] = FIRST
             log = pathlib.Path(first.start().directory, 'log')
-            refusal = re.compile(b'cannot be decoded|the data requires cluster version')
-            nodes.await_until('the refusal', lambda: refusal.search(log.read_bytes()), 60)
+            refusal = b'the data requires cluster version'
+            nodes.await_until('the refusal', lambda: refusal in log.read_bytes(), 60)
             first.kill()
         self.replace(first, NEWER)
         paid = str(self.rounds * (len(PAYERS) + 1))

@@ -105,7 +105,7 @@ add_library(troupe STATIC ${schema_sources})
 add_library(troupe::troupe ALIAS troupe)
 troupe_add_units(troupe ${troupe_library_units})
 target_compile_features(troupe PUBLIC cxx_std_20)
-# The second folder is for the released form of paths, such as "actors/node.h".
+# The second folder is for paths without `troupe/`, such as "actors/node.h".
 target_include_directories(troupe SYSTEM PUBLIC "$<BUILD_INTERFACE:${headers}>" "$<BUILD_INTERFACE:${headers}/troupe>")
 target_link_libraries(troupe PUBLIC
   CAF::io CAF::core OpenSSL::SSL Threads::Threads glog::glog protobuf::libprotobuf troupe::zstd xxHash::xxhash

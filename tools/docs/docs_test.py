@@ -69,9 +69,10 @@ class DocsTest(unittest.TestCase):
         self.assertFalse(begins_with_an_example('# A\n## B\n## C\n```\nx\n```\n'))
         self.assertFalse(begins_with_an_example('# A\n`x`\n'))
 
-    def test_the_upgrade_page_has_the_current_version(self):
+    def test_the_changelog_and_the_table_of_releases_have_the_current_version(self):
         version, = re.findall(r'version = "(.*)"', self.tree['actors/protocol/messages/version.h'])
-        self.assertIn(f'\n### To {version}\n', self.tree['tools/docs/reference/upgrade.md'])
+        self.assertIn(f'\n## {version}\n', self.tree['tools/docs/changelog.md'])
+        self.assertIn(f'\n| {version} |', self.tree['tools/docs/reference/upgrade.md'])
 
     def test_excerpts_are_in_their_sources(self):
         stale = [(path, line) for path in self.pages

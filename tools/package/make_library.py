@@ -9,7 +9,7 @@ import struct
 import subprocess
 
 # It finds the files from where it is itself, so the tree may be anywhere. The second include path
-# is for the released form "actors/node.h". As a system path it comes after the program's own.
+# is for the form "actors/node.h". As a system path it comes after the program's own.
 _PKG_CONFIG = """\
 prefix=${{pcfiledir}}/../../..
 

@@ -89,6 +89,16 @@ class raft_snapshots_test : public raft_test {
   const std::string dir_ = testing::TempDir() + "/snapshots", file_ = dir_ + "/backup";
 };
 
+TEST_F(raft_snapshots_test, a_running_node_follows_a_new_policy_of_compaction) {
+  auto node = start_on_disk(1, members_of({1}));
+  ASSERT_EQ(got(node.wait(until::leader_known(), patience)), waited::ok);
+  ASSERT_EQ(got(node.write("a")).code, raft_errc::none);
+  EXPECT_EQ(node.metrics().snapshot, log_index());
+  ASSERT_EQ(got(node.set_compaction({.snapshot_after_entries = 1})), raft_errc::none);
+  ASSERT_EQ(got(node.write("b")).code, raft_errc::none);
+  EXPECT_EQ(got(node.wait(until::snapshot_at_least(log_index(1)), patience)), waited::ok);
+}
+
 TEST_F(raft_snapshots_test, a_saved_snapshot_begins_a_new_cluster) {
   auto old = with_snapshot(1, 3 << 20);
   auto stream = old.get_snapshot().value();

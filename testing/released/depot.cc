@@ -96,7 +96,9 @@ auto inspect(auto& f, depot& d) { return TROUPE_FIELDS(f, d.stock, d.visitor); }
 TROUPE_MESSAGE_TYPES(200, ::put, ::ship, ::count_of, ::visit, ::welcome);
 
 void require(bool holds, const std::string& what) {
-  if (!holds) std::cerr << "not so: " << what << std::endl, std::_Exit(1);
+  if (holds) return;
+  std::cerr << "not so: " << what << '\n';
+  std::_Exit(1);
 }
 
 void require(const absl::Status& status) { require(status.ok(), status.ToString()); }

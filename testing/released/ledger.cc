@@ -2,8 +2,8 @@
 //
 //   ledger --troupe.data-dir=DIR --troupe.address=HOST:PORT MODE
 //
-// `use` makes their calls. `write-host`, or `begin-actor` and then `write-actor`, leave a data
-// directory as a crash does. `open-host` and `open-actor` check all that it holds.
+// `use` makes their calls. `write-host` leaves a data directory as a crash does. `open-host` checks
+// all that it holds, and `open-actor` does so for the plain node of 0.3.0.
 #include <iostream>
 #include <map>
 
@@ -81,7 +81,9 @@ TROUPE_MESSAGE_TYPES(200, deposit, plan_interest, cancel_interest, receipt, Stri
 using books = replicated<ledger>;
 
 void require(bool holds, const std::string& what) {
-  if (!holds) std::cerr << "not so: " << what << std::endl, std::_Exit(1);
+  if (holds) return;
+  std::cerr << "not so: " << what << '\n';
+  std::_Exit(1);
 }
 
 void require(const absl::Status& status) { require(status.ok(), status.ToString()); }
@@ -173,21 +175,6 @@ frames first_round(const member_options& o) {
 void retry(raft node, const frames& round) {
   require(node.wait(until::role(node_role::leader), 60s).get() == waited::ok, "it leads");
   require(node.write_many(round).get().code == raft_errc::none, "a retry");
-}
-
-void begin_actor(caf::actor_system& system, const member_options& o) {
-  const inbox unread(system);
-  const books actor = or_exit(spawn_replicated<ledger>(system, o, unread.receiver()));
-  write_first(actor, *node_of(actor));
-  require(node_of(actor)->shutdown(), "shutdown");
-}
-
-void write_actor(caf::actor_system& system, const member_options& o) {
-  const frames round = first_round(o);
-  const inbox unread(system);
-  const books actor = or_exit(spawn_replicated<ledger>(system, o, unread.receiver()));
-  retry(*node_of(actor), round);
-  write_rest(actor, *node_of(actor));
 }
 
 void open_actor(caf::actor_system& system, const member_options& o) {
@@ -320,8 +307,6 @@ void use(caf::actor_system& system, const member_options& o) {
 void caf_main(caf::actor_system& system, const host_config& config) {
   const std::map<std::string, void (*)(caf::actor_system&, const member_options&)> modes{
       {"use", use},
-      {"begin-actor", begin_actor},
-      {"write-actor", write_actor},
       {"write-host", write_host},
       {"open-actor", open_actor},
       {"open-host", open_host},

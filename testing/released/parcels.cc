@@ -113,7 +113,9 @@ const std::array<std::string, 2> posted_in_0{"ann", "bob"}, discarded_in_0{"cid"
 const std::string sender_in_0 = "joe", hub_in_1 = "ida";
 
 void require(bool holds, const std::string& what) {
-  if (!holds) std::cerr << "not so: " << what << std::endl, std::_Exit(1);
+  if (holds) return;
+  std::cerr << "not so: " << what << '\n';
+  std::_Exit(1);
 }
 
 template <class... Result>

@@ -77,7 +77,9 @@ TROUPE_MESSAGE_TYPES(200, ::enter, ::close_down, ::parked, ::charge, ::owed, ::p
 constexpr int64_t for_200_years = 200LL * 365 * 24 * 3600 * 1000;
 
 void require(bool holds, const std::string& what) {
-  if (!holds) std::cerr << "not so: " << what << std::endl, std::_Exit(1);
+  if (holds) return;
+  std::cerr << "not so: " << what << '\n';
+  std::_Exit(1);
 }
 
 // Returns -1 for an error.

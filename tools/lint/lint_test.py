@@ -42,9 +42,7 @@ class LintTest(unittest.TestCase):
 
     def test_new_files_use_no_operators_as_statements(self):
         older = listed_in('tools/lint/older_files.bzl')
-        # The programs of releases never change.
-        new = [path for path in self.files
-               if path not in older and not path.startswith('testing/released/')]
+        new = [path for path in self.files if path not in older]
         found = [f'{path}:{line}: {message}' for path in new
                  for line, message in checks.operators_are_no_statements(path, read(path))]
         self.assertFalse(found, '\n' + '\n'.join(found))

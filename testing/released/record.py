@@ -1,9 +1,8 @@
 """`record PROGRAMS OUT.tar.xz` stores data directories that the programs of a release write.
 
-PROGRAMS is a directory with its `node`, `ctl`, `ledger` (from 0.3.0), `depot` (0.4.0), `parking`
-(0.5.0) and `parcels` (0.6.0). Each data directory has a snapshot and later entries, and its process
-was killed. `replies.json` has what the node replied to QUESTIONS. Commands that the release refuses
-are left out. For 0.5.0 there is also OUT-reused.tar.xz, which is slow to unpack."""
+PROGRAMS is a directory with its `node` and `ctl`, and the programs of this folder. Each data
+directory has a snapshot and later entries, and its process was killed. `replies.json` has what the
+node replied to QUESTIONS."""
 
 import json
 import os
@@ -13,7 +12,7 @@ import sys
 import tarfile
 from typing import Sequence
 
-from testing.process import nodes, resp
+from testing.process import nodes
 
 Words = tuple[object, ...]
 
@@ -45,16 +44,15 @@ QUESTIONS: Sequence[Words] = (
     ('XRANGE', 'stream', '-', '+'), ('XPENDING', 'stream', 'readers'), ('PFCOUNT', 'distinct'),
     ('HEXPIRETIME', 'fields', 'FIELDS', 3, 'early', 'late', 'expired'),
     ('GEOHASH', 'places', 'x'), ('ZRANK', 'sorted', 'y', 'WITHSCORE'), ('DBSIZE',))
+# Each directory of the archive, with the command that writes it.
+DIRECTORIES = {
+    'host': ('ledger', 'write-host'), 'actor': ('depot', 'write-actor'),
+    'entities': ('parking', 'write'), 'parcels': ('parcels', 'write'), 'hotel': ('hotel', 'write'),
+    'hotel-on-disk': ('hotel', '--troupe.entity-store=disk', 'write')}
 
 
 def replies(node: nodes.Node, commands: Sequence[Words]) -> list[tuple[Words, object]]:
-    accepted: list[tuple[Words, object]] = []
-    for words in commands:
-        try:
-            accepted.append((words, node.call(*words)))
-        except resp.Error as error:
-            print(f'left out: {words[0]}: {error}'[:100])
-    return accepted
+    return [(words, node.call(*words)) for words in commands]
 
 
 def new_node(programs: str, *flags: str) -> nodes.Node:
@@ -68,8 +66,8 @@ def new_node(programs: str, *flags: str) -> nodes.Node:
 def kill_and_store(node: nodes.Node, questions: Sequence[Words], name: str,
                    archive: tarfile.TarFile) -> None:
     answered = replies(node, questions)
-    if founding_id := node.status().get('founding_id'):
-        pathlib.Path(node.data_dir(), 'founding_id.json').write_text(json.dumps(founding_id))
+    founding_id = node.status()['founding_id']
+    pathlib.Path(node.data_dir(), 'founding_id.json').write_text(json.dumps(founding_id))
     node.kill()
     pathlib.Path(node.data_dir(), 'replies.json').write_text(json.dumps(answered), 'ascii')
     archive.add(node.data_dir(), name, filter=stored)
@@ -95,32 +93,15 @@ def record_node(programs: str, machine: str, archive: tarfile.TarFile) -> None:
         learner.discard()
 
 
-def record_reused_segment(programs: str, archive: tarfile.TarFile) -> None:
-    """Fills two segments, so that the log ends among the old batches of the first one."""
-    node = new_node(programs, '--keep_entries=0')
-    ctl = [f'{programs}/ctl', f'--node=127.0.0.1:{node.raft_port}']
-    try:
-        node.start().call('SET', 'runs', 0)
-        for _ in range(2):
-            replies(node, [('SET', 'filler', 'x' * (1 << 20))] * 66)
-            subprocess.run([*ctl, 'snapshot', '1'], check=True)
-            nodes.await_until('a segment is purged',
-                              lambda: list(pathlib.Path(node.data_dir()).glob('log/*.spare')))
-        replies(node, [('SET', 'filler', 'last'), ('INCR', 'count')])
-        kill_and_store(node, [('MGET', 'filler', 'count')], 'memory', archive)
-    finally:
-        node.discard()
-
-
-def run(program: str, directory: str, port: int, mode: str) -> None:
+def run(program: str, directory: str, port: int, *arguments: str) -> None:
     subprocess.run([program, f'--troupe.data-dir={directory}',
-                    f'--troupe.address=127.0.0.1:{port}', mode], check=True)
+                    f'--troupe.address=127.0.0.1:{port}', *arguments], check=True)
 
 
-def record_modes(program: str, name: str, modes: Sequence[str], archive: tarfile.TarFile) -> None:
-    directory, port = nodes.make_dir(), nodes.free_ports()
-    for mode in modes:
-        run(program, directory, port, mode)
+def record_program(program: str, arguments: Sequence[str], name: str,
+                   archive: tarfile.TarFile) -> None:
+    directory = nodes.make_dir()
+    run(program, directory, nodes.free_ports(), *arguments)
     archive.add(directory, name, filter=stored)
 
 
@@ -145,22 +126,9 @@ def record(programs: str, out: str) -> None:
     with tarfile.open(out, 'w:xz') as archive:
         for machine in 'memory', 'rocksdb':
             record_node(programs, machine, archive)
-        ledger, depot = f'{programs}/ledger', f'{programs}/depot'
-        if os.path.exists(ledger):
-            record_modes(ledger, 'host', ('write-host',), archive)
-        if os.path.exists(depot):
-            record_modes(depot, 'actor', ('write-actor',), archive)
-            record_torn_host(depot, archive)
-        elif os.path.exists(ledger):
-            # These modes search the log for a round without an envelope, as only 0.3.0 writes it.
-            record_modes(ledger, 'actor', ('begin-actor', 'write-actor'), archive)
-        if os.path.exists(parking := f'{programs}/parking'):
-            record_modes(parking, 'entities', ('write',), archive)
-        if os.path.exists(parcels := f'{programs}/parcels'):
-            record_modes(parcels, 'parcels', ('write',), archive)
-    if os.path.exists(parking) and not os.path.exists(parcels):
-        with tarfile.open(out.replace('.tar.xz', '-reused.tar.xz'), 'w:xz') as archive:
-            record_reused_segment(programs, archive)
+        for name, (program, *arguments) in DIRECTORIES.items():
+            record_program(f'{programs}/{program}', arguments, name, archive)
+        record_torn_host(f'{programs}/depot', archive)
 
 
 if __name__ == '__main__':

@@ -1,4 +1,4 @@
-"""Programs of the releases run, and the data that the releases stored opens whole (README.md)."""
+"""The data that each release stored opens whole (README.md)."""
 
 import json
 import pathlib
@@ -17,9 +17,9 @@ class Case(unittest.TestCase):
         self.directory = nodes.make_dir()
         self.addCleanup(shutil.rmtree, self.directory)
 
-    def run_mode(self, name, mode, data):
+    def run_mode(self, name, mode, data, *options):
         done = subprocess.run([f'{HERE}/{name}', f'--troupe.data-dir={data}',
-                               f'--troupe.address=127.0.0.1:{nodes.free_ports()}', mode],
+                               f'--troupe.address=127.0.0.1:{nodes.free_ports()}', *options, mode],
                               capture_output=True, text=True, timeout=300, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
@@ -186,6 +186,35 @@ class StoredData(Case):
                                      b'cannot_connect_to_node')
             self.assertEqual((shard / 'snapshots/recorder').read_bytes()[:8], b'TROUPEH1')
         self.run_mode('parcels', 'open', data)
+
+    def test_a_node_of_0_7_0(self):
+        self.check_release('0.7.0', b'TROUPEK3')
+
+    def test_the_earlier_programs_of_0_7_0(self):
+        for program, name, mode in (('depot', 'actor', 'open-actor'), ('depot', 'depot', 'open'),
+                                    ('ledger', 'host', 'open-host'),
+                                    ('parking', 'entities', 'open'),
+                                    ('parcels', 'parcels', 'open')):
+            with self.subTest(name):
+                self.run_mode(program, mode, self.unpack('0.7.0', name))
+
+    def unpack_hotel(self, name):
+        data = self.unpack('0.7.0', name)
+        snapshots = b''.join(map(pathlib.Path.read_bytes,
+                                 data.glob('groups/entities-*/snapshots/*.snapshot')))
+        # A row, the error of a call that is set aside, an erased entity, and a long answer.
+        for text in b'room 2', b'bad_alloc', b'early gone', b'b' * 300, b'TROUPEI1':
+            self.assertTrue(text in snapshots, text)
+        self.assertFalse(b'late ' in snapshots, 'only the log has the later half')
+        return data
+
+    def test_rows_runs_and_pending_work_of_0_7_0(self):
+        self.run_mode('hotel', 'open', self.unpack_hotel('hotel'))
+
+    def test_a_disk_store_of_0_7_0(self):
+        data = self.unpack_hotel('hotel-on-disk')
+        self.assertTrue(list(data.glob('entity-store/**/CURRENT')))
+        self.run_mode('hotel', 'open', data, '--troupe.entity-store=disk')
 
 
 if __name__ == '__main__':

@@ -18,6 +18,14 @@ change_members added(uint64_t id) {
   return c;
 }
 
+TEST_F(raft_metrics_test, metrics_have_the_usage_that_the_program_reports) {
+  start_led(1, members_of({1}));
+  EXPECT_EQ(leader()->metrics().usage.clients, std::nullopt);
+  leader()->report_usage(3, MiB(5));
+  EXPECT_EQ(leader()->metrics().usage.clients, 3U);
+  EXPECT_EQ(leader()->metrics().usage.memory, MiB(5));
+}
+
 TEST_F(raft_metrics_test, metrics_follow_a_write_on_every_node) {
   const auto members = members_of({1, 2, 3});
   start_led(3, members);

@@ -8,6 +8,7 @@ LONE_HEADERS = [
     "actors/protocol/server/advice.h",
     "actors/protocol/state/commit_notifier.h",
     "storage/offline/sample_refounding.h",
+    "storage/on_rocksdb.h",
     "testing/core/member_samples.h",
     "tools/lint/lone_sample.h",
 ]

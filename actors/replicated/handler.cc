@@ -14,7 +14,7 @@ caf::error error_of_exception() {
   std::string what = "an exception that is no std::exception";
   try {
     throw;
-  } catch (const caf::error& e) {
+  } catch (const caf::error& e) {  // before std::exception, since an http_error is both
     // A log of requests must replay to the same state, so only this newer kind keeps its content.
     if (http_status_in(e) != 0) return e;
   } catch (const std::exception& e) {

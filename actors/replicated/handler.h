@@ -114,7 +114,7 @@ struct chosen {
   static auto call(auto& state, const M& m, Effects* fx) {
     using result = decltype(invoke(state, m, fx));
     if constexpr (!IsEvent &&
-                  (std::is_same_v<result, caf::error> || codec::is_a<result, caf::result>))
+                  (std::is_base_of_v<caf::error, result> || codec::is_a<result, caf::result>))
       static_assert(codec::refuse<wrong_result<T, M>>);
     else
       return invoke(state, m, fx);

@@ -79,7 +79,7 @@ std::string result_of_work(const Work& work) {
   } else if constexpr (has_none && std::same_as<returned, caf::expected<void>>) {
     const auto done = work();
     return done ? std::string{value_follows} : error_result(done.error());
-  } else if constexpr (has_none && std::same_as<returned, caf::error>) {
+  } else if constexpr (has_none && std::derived_from<returned, caf::error>) {
     const auto why = work();
     return why ? error_result(why) : std::string{value_follows};
   } else if constexpr (std::is_convertible_v<returned, caf::expected<wanted>>) {

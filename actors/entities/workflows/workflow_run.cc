@@ -198,13 +198,13 @@ workflow_run::failure workflow_run::failure_of_exception() try {
   throw;
 } catch (const workflow_cancelled& e) {
   return {run_phase::cancelled, e.what(), 410};
-} catch (const std::exception& e) {
-  return {.text = e.what()};
-} catch (const caf::error& e) {
+} catch (const caf::error& e) {  // before std::exception, since an http_error is both
   const auto status = http_status_in(e);
   if (status == 0) return {.text = to_text(e)};
   // 404 means that there is no such run.
   return {.text = compat::to_plain(e).text, .http_status = status == 404 ? 422 : status};
+} catch (const std::exception& e) {
+  return {.text = e.what()};
 } catch (...) {
   return {.text = "an exception that is no std::exception"};
 }

@@ -150,6 +150,17 @@ TEST_F(workflows_test, a_parent_gets_the_results_and_errors_of_runs_that_it_star
   EXPECT_EQ(result("x"), "http 402: no money");
 }
 
+TEST_F(workflows_test, an_http_error_is_caught_as_a_std_exception_and_keeps_its_status) {
+  EXPECT_EQ(start([](flow& /*w*/, int64_t /*n*/) -> std::string {
+              try {
+                throw troupe::http_error(408, "too late");
+              } catch (const std::exception& e) {
+                throw troupe::http_error(409, std::string("caught: ") + e.what());
+              }
+            }),
+            "http 409: caught: too late");
+}
+
 std::string saga(flow& w, int64_t cents) {
   w.call<counter>("reserve", "reserved", add{1}).get();
   w.on_undo().call<counter>("give back", "returned", add{1});

@@ -11,6 +11,11 @@ constexpr char category[] = "raft", http_category[] = "http";
 // The code of an error has one byte, and is not 0.
 constexpr int http_status_of_code_0 = 399;
 
+uint8_t code_of_status(int status) {
+  return static_cast<uint8_t>((status < 400 || status > 499 ? 422 : status) -
+                              http_status_of_code_0);
+}
+
 }  // namespace
 
 std::string_view to_string(raft_errc code) {
@@ -80,11 +85,9 @@ void add_error_texts(caf::actor_system_config& config) {
   compat::add_category(config, http_category, to_text);
 }
 
-caf::error http_error(int status, std::string text) {
-  if (status < 400 || status > 499) status = 422;
-  return compat::from_plain(
-      {static_cast<uint8_t>(status - http_status_of_code_0), http_category, std::move(text)});
-}
+http_error::http_error(int status, const std::string& text)
+    : caf::error(compat::from_plain({code_of_status(status), http_category, text})),
+      std::runtime_error(text) {}
 
 int http_status_in(const caf::error& error) {
   const auto plain = compat::to_plain(error);

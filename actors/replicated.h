@@ -20,8 +20,8 @@ namespace troupe {
 
 namespace untyped {
 
-// That the log names of its types have different ids.
-absl::Status check_names(const actor_description& what);
+// That its types have no mistake, and that their log names have different ids.
+absl::Status check_description(const actor_description& what);
 using starter = absl::AnyInvocable<absl::StatusOr<raft>(std::shared_ptr<machine>)>;
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  starter start, duration timeout, const caf::actor& receiver);

@@ -86,7 +86,8 @@ group_kind kind_of(const actor_description& shard) {
   kind.is_permanent = true;
   const auto shared = std::make_shared<hosted_entities>(*shard.shard);
   kind.monitor = shared;
-  kind.configure = [shared](const member_options& options) {
+  kind.configure = [&shard, shared](const member_options& options) {
+    TROUPE_TRY(untyped::check_description(shard));
     return shared->store.apply(options, shared->program.shard_count(), shared->memory);
   };
   kind.make_machine = [&shard, shared](const std::string& group) {
@@ -121,7 +122,7 @@ absl::Status add_worker(const group_host& host, task_worker worker) {
 // Each number of shards has the first one, and its kind names the number. So a host with another
 // number is refused before it creates any.
 absl::Status create_shards(const group_host& host, const actor_description& what, size_t shards) {
-  TROUPE_TRY(untyped::check_names(what));
+  TROUPE_TRY(untyped::check_description(what));
   const auto& kind = what.types.state_name;
   if (const auto stored = host.kind_of(group_of_shard(0)); stored && *stored != kind)
     return absl::AlreadyExistsError(absl::StrCat(group_of_shard(0), " is of the kind '", *stored,

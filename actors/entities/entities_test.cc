@@ -12,7 +12,9 @@
 
 #include <gtest/gtest.h>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "actors/command_format.h"
 #include "actors/entities/sample_entities.h"
 #include "actors/in_process.h"
 #include "actors/protocol/handle/erased_system.h"
@@ -48,6 +50,16 @@ struct retiring_counter {
     return 0;
   }
   friend auto inspect(auto& f, retiring_counter& c) { return TROUPE_FIELDS(f, c.total, c.padding); }
+};
+
+// Without names, the compiler cannot tell that `inspect` leaves out a member.
+struct forgetful {
+  using messages = troupe::types<get>;
+  int64_t total = 0;
+  bool is_blocked = false;
+
+  int64_t on(const get& /*m*/) const { return total; }
+  friend auto inspect(auto& f, forgetful& s) { return troupe::fields(f, s.total); }
 };
 
 }  // namespace samples
@@ -452,6 +464,26 @@ TEST_F(entities_test, a_slow_watcher_skips_answers_and_its_watch_ends_with_it) {
     EXPECT_LT(seen.size(), 30U);
   }
   caf::scoped_actor(system_)->wait_for(watch);
+}
+
+TEST_F(entities_test, a_mistake_in_a_type_stops_a_start_before_it_touches_the_data) {
+  using samples::forgetful;
+  member_options o;
+  o.data_dir = dir_ + "/refused";
+  for (const auto& refusal : {spawn_entities<forgetful>(system_, o).status(),
+                              spawn_replicated<forgetful>(system_, o).status(),
+                              start_group_host(system_, o, {kind_of<forgetful>()}).status()}) {
+    EXPECT_TRUE(absl::IsInvalidArgument(refusal));
+    EXPECT_TRUE(absl::StartsWith(refusal.message(), "samples::forgetful: `inspect` leaves out"))
+        << refusal;
+  }
+  EXPECT_FALSE(std::filesystem::exists(o.data_dir));
+}
+
+TEST(entity_world_test, a_mistake_in_a_type_fails_a_unit_test) {
+  EXPECT_THROW(entity_world<samples::forgetful>(), unfit_program);
+  EXPECT_THROW(machine_of_entities<samples::forgetful>(), unfit_program);
+  EXPECT_THROW(machine_of<samples::forgetful>(), unfit_program);
 }
 
 TEST_F(entities_test, an_exit_message_ends_the_handle_and_not_the_host) {

@@ -12,7 +12,8 @@ namespace troupe::mistakes {
 TROUPE_MISTAKE(option_of_actors,
                "an entity's `group`, `begin_snapshot` and `begin_digest` are ignored: remove them");
 TROUPE_MISTAKE(wrong_response,
-               "this handler gets no response: its `Result` must be what the target returns");
+               "this handler gets no response: its `Result` must be what the target returns, and "
+               "that target must be among the entities");
 TROUPE_MISTAKE(ignored_error,
                "the `caf::error` of this handler is ignored: return `caf::expected<void>`");
 
@@ -52,7 +53,8 @@ void check_entity(types<Handled...> /*all*/) {
 // For a timer or a response.
 template <class E, class M>
 void check_event() {
-  if constexpr (std::same_as<typename entity_detail::handler_of<E, M, true>::returned, caf::error>)
+  if constexpr (std::derived_from<typename entity_detail::handler_of<E, M, true>::returned,
+                                  caf::error>)
     report<ignored_error, E, M>();
 }
 

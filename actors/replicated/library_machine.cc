@@ -12,11 +12,17 @@
 #include "actors/replicated/typed_state.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/replicated/types/renames.h"
+#include "proto/trace.h"
 
 namespace troupe {
 
 std::string library_machine::refusal(const std::string& why, bool ends_with_rollout) {
   return error_result(ends_with_rollout ? rollout_error(why) : make_error(raft_errc::invalid, why));
+}
+
+library_machine::library_machine(const actor_description& program, log_context context)
+    : program_(program), context_(context) {
+  if (!program.mistake.ok()) throw unfit_program(std::string(program.mistake.message()));
 }
 
 // The error for a message that needs a later machine version. The entry itself names that version,
@@ -107,7 +113,7 @@ void library_machine::apply_decision(std::string_view payload) {
   // A later decision may have the names of a release long ago, since a rename causes none.
   if (!library_.agreed)
     for (const auto& finding : undeclared_renames(next->types, program_.types))
-      mistakes::log(finding);
+      TROUPE_EVENT(warn) << finding;
   const auto is_newly_retired = [this](const auto& type) {
     return !library_.agreed || !library_.agreed->retired.contains(type.first);
   };

@@ -41,9 +41,8 @@ class library_machine : public machine, public wrapper_hooks {
   const log_context& context() const { return context_; }
 
  protected:
-  // `program` must outlive the machine.
-  library_machine(const actor_description& program, log_context context)
-      : program_(program), context_(context) {}
+  // `program` must outlive the machine. Throws unfit_program if it has a mistake.
+  library_machine(const actor_description& program, log_context context);
 
   // These two set `result_`, which is empty before.
   virtual void apply_request(const message_entry& entry) = 0;

@@ -114,7 +114,8 @@ absl::Status foreign_handle() {
 
 }  // namespace
 
-absl::Status check_names(const actor_description& what) {
+absl::Status check_description(const actor_description& what) {
+  TROUPE_TRY(what.mistake);
   std::map<type_hash, std::string> seen;
   for (const auto& name : what.all_names)
     if (const auto& first = seen.emplace(id_of_name(name), name).first->second; first != name)
@@ -127,7 +128,7 @@ absl::Status check_names(const actor_description& what) {
 
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  starter start, duration timeout, const caf::actor& receiver) {
-  TROUPE_TRY(check_names(what));
+  TROUPE_TRY(check_description(what));
   if (what.decode_output != nullptr && !receiver)
     return absl::InvalidArgumentError("the actor has outputs, and needs a receiver for them");
   TROUPE_TRY_LET(auto node, start(new_machine(what)));
@@ -153,7 +154,7 @@ absl::StatusOr<front::options> front_options_of_client(caf::actor_system& system
                                                        const std::vector<std::string>& addresses,
                                                        const client_options& options,
                                                        connect_mode mode) {
-  TROUPE_TRY(check_names(what));
+  TROUPE_TRY(check_description(what));
   TROUPE_TRY(check_prepared(system, options.network, options.tls));
   TROUPE_TRY(check_addresses("addresses", addresses, options.network));
   if (!options.group.empty()) TROUPE_TRY(storage::check_group_name(options.group));
@@ -184,7 +185,7 @@ absl::StatusOr<front::options> front_options_at_host(const group_host& host,
                                                      const actor_description& what,
                                                      const std::string& group, duration timeout,
                                                      connect_mode mode) {
-  TROUPE_TRY(check_names(what));
+  TROUPE_TRY(check_description(what));
   TROUPE_TRY(storage::check_group_name(group));
   const auto kind = host.kind_of(group);
   if (kind && *kind != what.types.state_name)
@@ -232,6 +233,7 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
     node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
     attach_couriers(node.server().home_system(), node, what, receiver);
   };
+  kind.configure = [&what](const member_options& /*options*/) { return check_description(what); };
   kind.description = what.types.bytes();
   kind.add_to_api = std::bind_front(add_public_messages_of_groups, std::cref(what));
   return kind;

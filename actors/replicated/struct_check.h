@@ -1,4 +1,4 @@
-// Finds the members of a replicated struct or an entity that are meant for Troupe, and that it
+// Refuses the members of a replicated struct or an entity that are meant for Troupe, and that it
 // ignores: options with a wrong name or signature, and handlers that no list names.
 #pragma once
 
@@ -14,14 +14,18 @@
 namespace troupe::mistakes {
 
 TROUPE_MISTAKE(misnamed_versions,
-               "its version is ignored: declare `static constexpr troupe::version_range versions`");
-TROUPE_MISTAKE(ignored_migrate, "`migrate` never runs: declare it as `void migrate(uint64_t to)`");
+               "this struct's version is ignored: declare `static constexpr troupe::version_range "
+               "versions`, or rename the member");
+TROUPE_MISTAKE(ignored_migrate,
+               "`migrate` never runs: declare it as `void migrate(uint64_t to)`, or rename it");
 TROUPE_MISTAKE(ignored_retired, "`retired` is ignored: declare it as a `troupe::types<...>`");
 TROUPE_MISTAKE(unlisted_public, "this public message is not served: name it in `messages` too");
 TROUPE_MISTAKE(ignored_snapshots,
-               "its own snapshots are not used: declare `begin_snapshot()`, without parameters");
+               "this struct's own snapshots are not used: declare `begin_snapshot()` without "
+               "parameters, or remove `restore`");
 TROUPE_MISTAKE(ignored_digest, "`begin_digest` never runs: declare it without parameters");
-TROUPE_MISTAKE(misnamed_group, "its `group_identity` stays empty: name the member `group`");
+TROUPE_MISTAKE(misnamed_group,
+               "this struct's `group_identity` stays empty: name the member `group`");
 TROUPE_MISTAKE(unlisted_handler,
                "this handler gets no message: name its type in `messages`, `timers` or "
                "`responses` (`client_down` needs `notices`), or make it private");

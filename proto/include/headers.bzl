@@ -122,7 +122,7 @@ PUBLIC_HEADERS = [
     "actors/replicated/types/client.h",
     "actors/replicated/types/codec.h",
     "actors/replicated/types/compiler_notes.h",
-    "actors/replicated/types/compiler_warning.h",
+    "actors/replicated/types/container_check.h",
     "actors/replicated/types/conversion.h",
     "actors/replicated/types/declarations.h",
     "actors/replicated/types/describe.h",

@@ -379,7 +379,6 @@ set(troupe_library_units
     actors/replicated/types/enumerators.cc
     actors/replicated/types/handler_checksum.cc
     actors/replicated/types/inspect_check.cc
-    actors/replicated/types/mistakes.cc
     actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
@@ -1113,7 +1112,7 @@ set(troupe_headers
   "actors/replicated/types/client.h"
   "actors/replicated/types/codec.h"
   "actors/replicated/types/compiler_notes.h"
-  "actors/replicated/types/compiler_warning.h"
+  "actors/replicated/types/container_check.h"
   "actors/replicated/types/conversion.h"
   "actors/replicated/types/declarations.h"
   "actors/replicated/types/describe.h"

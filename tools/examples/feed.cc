@@ -15,7 +15,7 @@ using namespace troupe;
 
 struct post {
   std::string text;
-  std::string traceparent;  // not in `inspect`, so not in the log
+  std::string traceparent;  // transient, so not in the log
 };
 struct board {
   using messages = types<post>;
@@ -23,7 +23,10 @@ struct board {
 
   void on(const post& /*p*/) { ++posts; }
 };
-auto inspect(auto& f, post& p) { return troupe::fields(f, p.text); }
+auto inspect(auto& f, post& p) {
+  TROUPE_TRANSIENT(f, p.traceparent);
+  return troupe::fields(f, p.text);
+}
 auto inspect(auto& f, board& b) { return troupe::fields(f, b.posts); }
 TROUPE_MESSAGE_TYPES(200, post);
 

@@ -1,4 +1,4 @@
-"""What both compilers and the log say about the mistakes in mistakes/."""
+"""What both compilers and a start say about the mistakes in mistakes/."""
 
 import glob
 import os
@@ -10,8 +10,7 @@ import unittest
 
 from tools.package import local_tools
 
-_REFUSED = 'tools/package/mistakes/refused.cc'
-_WARNED = 'tools/package/mistakes/warned.cc'
+_FOLDER = 'tools/package/mistakes/'
 _MAX_LINES_PER_ERROR = 50
 
 
@@ -32,8 +31,8 @@ def _flags(*kinds):
 
 def _expected(file, kind):
     """The type and the words of each mistake that the file's comments announce."""
-    found = re.findall(rf'^// (?:{kind}): (.*)(?=\n(?://.*\n)*\w+ (\w+))',
-                       pathlib.Path(file).read_text(), re.MULTILINE)
+    found = re.findall(rf'^// {kind}: (.*)(?=\n(?://.*\n)*\w+ (\w+))',
+                       pathlib.Path(_FOLDER, file).read_text(), re.MULTILINE)
     return [(name, words) for line, name in found for words in line.split('; ')]
 
 
@@ -41,37 +40,51 @@ class MistakesTest(unittest.TestCase):
 
     def assert_says_exactly(self, said, expected):
         for name, words in expected:
-            self.assertTrue(any(name in one and re.search(words, one) for one in said),
-                            (name, words, said))
+            self.assertTrue(
+                any(name in one and re.search(words, one, re.DOTALL) for one in said),
+                (name, words, said))
         self.assertEqual(len(said), len(expected), said)
 
-    def test_each_refused_mistake_is_one_error_of_ours(self):
-        expected = _expected(_REFUSED, 'refused') + [
-            ('int', r'int ?\*[])]'), ('long double', 'cannot store')]
+    def assert_each_is_one_error_of_ours(self, file, others=()):
+        expected = _expected(file, 'refused') + list(others)
         # g++ names the types some lines before the error.
         for compiler, error in (
                 ('g++', r'(?:In instantiation of (?s:.*?))? error: .*'),
                 ('clang++-19 -ferror-limit=0', r' error: .*')):
             with self.subTest(compiler):
-                said = _run(*compiler.split(), '-fsyntax-only', '-w', _REFUSED,
+                said = _run(*compiler.split(), '-fsyntax-only', '-w', _FOLDER + file,
                             *_flags('--cflags')).stderr
                 self.assert_says_exactly(re.findall(error, said), expected)
                 self.assertLess(said.count('\n'), _MAX_LINES_PER_ERROR * len(expected))
 
-    def assert_only_warns(self, *command):
-        # Debian 12's Abseil causes a #warning in g++ 16.
-        run = _run(*command, '-Wall', '-Wextra', '-Werror', '-Wno-cpp',
-                   '-Wno-deprecated-declarations', '-Wno-unused-result')
-        self.assertEqual(run.returncode, 0, run.stderr)
-        self.assert_says_exactly(re.findall(' warning: .*', run.stderr),
-                                 _expected(_WARNED, 'warned'))
+    def test_the_compiler_refuses_a_wrong_handler_task_or_workflow(self):
+        self.assert_each_is_one_error_of_ours(
+            'refused.cc', [('int', r'int ?\*[])]'), ('long double', 'cannot store')])
 
-    def test_a_mistake_that_compiles_is_a_warning_and_a_line_in_the_log(self):
-        program = self.enterContext(tempfile.TemporaryDirectory()) + '/warned'
-        self.assert_only_warns('g++', '-fsyntax-only', _WARNED, *_flags('--cflags'))
-        self.assert_only_warns('clang++-19', _WARNED, '-o', program, *_flags('--cflags', '--libs'))
-        self.assert_says_exactly(re.findall(r'^W\d.*', _run(program).stderr, re.MULTILINE),
-                                 _expected(_WARNED, 'warned|logged'))
+    def test_the_compiler_refuses_a_member_that_would_be_ignored(self):
+        self.assert_each_is_one_error_of_ours('ignored.cc')
+
+    def test_the_compiler_refuses_a_type_that_would_not_come_back(self):
+        self.assert_each_is_one_error_of_ours('unstorable.cc', [
+            ('basic_json', 'JSON document'), ('circular_buffer', 'only the elements'),
+            ('multi_index', 'only the elements'),
+            *((name, 'cannot store this type') for name in (
+                'path', 'string_view', 'span', 'bitset', 'priority_queue', 'forward_list',
+                'valarray', 'shared_ptr', '__int128'))])
+
+    def assert_compiles_silently(self, *command):
+        # Debian 12's Abseil causes a #warning in g++ 16.
+        run = _run(*command, '-Wall', '-Wextra', '-Wno-cpp', '-Wno-deprecated-declarations')
+        self.assertEqual((run.returncode, run.stderr), (0, ''))
+
+    def test_a_start_finds_the_other_mistakes_and_no_more(self):
+        source = _FOLDER + 'compiled.cc'
+        program = self.enterContext(tempfile.TemporaryDirectory()) + '/compiled'
+        self.assert_compiles_silently('g++', '-fsyntax-only', source, *_flags('--cflags'))
+        self.assert_compiles_silently('clang++-19', source, '-o', program,
+                                      *_flags('--cflags', '--libs'))
+        self.assert_says_exactly(re.findall('.+', _run(program).stdout),
+                                 _expected('compiled.cc', 'at the start'))
 
 
 if __name__ == '__main__':

@@ -83,6 +83,7 @@ struct actor_description {
   std::chrono::milliseconds idempotency_window = {};
   const entity_detail::shard_program* shard = nullptr;  // null for a handle
   const entity_detail::feed_type* feed = nullptr;       // of a handle whose entities have one
+  absl::Status mistake = {};  // the first in any of its types; the program must not start with it
 };
 
 // What a handler's `effects` are made of.

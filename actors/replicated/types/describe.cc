@@ -24,7 +24,8 @@ namespace codec {
 const description& describer::describe(void (*add_root)(describer& d)) {
   describer d;
   add_root(d);
-  auto* made = new description{d.schema_.bytes(), {}, d.schema_};
+  auto* made = new description{d.schema_.bytes(), {}, d.schema_, d.mistake_};
+  made->mistake.Update(check_elements(d.schema_));
   for (const auto& field : d.schema_.root().parts) made->initial_fields.push_back(field.initial);
   return *made;
 }
@@ -111,8 +112,9 @@ uint32_t describer::end_struct() {
   const auto done = std::move(open_.back());
   open_.pop_back();
   if (!done.declared.empty())
-    mistakes::log("`inspect` declares something about a variable that is none of its next fields",
-                  {done.type});
+    note_mistake(*done.type,
+                 "`inspect` declares something about a variable that is none of its next fields: "
+                 "put the declaration before the call that has the field");
   auto& fields = schema_.types[done.index].parts;
   for (size_t i = 0; i < fields.size(); ++i) {
     const auto is_before = [own = done.offsets[i]](size_t other) { return other < own; };
@@ -120,6 +122,10 @@ uint32_t describer::end_struct() {
       fields[i].rank = 1 + static_cast<uint32_t>(std::ranges::count_if(done.offsets, is_before));
   }
   return done.index;
+}
+
+void describer::note_mistake(const std::type_info& in, const char* text) {
+  mistake_.Update(absl::InvalidArgumentError(absl::StrCat(name_of_type(in), ": ", text)));
 }
 
 std::string describer::unit_of(const char* what, intmax_t numerator, intmax_t denominator) {

@@ -9,6 +9,8 @@
 #include <typeindex>
 #include <vector>
 
+#include <absl/status/status.h>
+
 #include "codec.h"
 #include "declarations.h"
 #include "field_names.h"
@@ -28,6 +30,7 @@ struct description {
   std::string schema;                       // schema::bytes
   std::vector<std::string> initial_fields;  // the bytes that the reader uses for missing fields
   codec::schema with_cpp_names;
+  absl::Status mistake = {};  // the first that the compiler could not see
 };
 
 class describer : public object_style<describer, false> {
@@ -85,6 +88,7 @@ class describer : public object_style<describer, false> {
   void add_to_struct(uint32_t type, std::string_view name, const void* at,
                      void (*append_initial)(std::string& out, const void* at));
   uint32_t end_struct();
+  void note_mistake(const std::type_info& in, const char* text);
   static std::string unit_of(const char* what, intmax_t numerator, intmax_t denominator);
 
   template <class T>
@@ -151,7 +155,7 @@ class describer : public object_style<describer, false> {
       auto& shown = const_cast<T&>(x);  // NOLINT: as CAF's inspectors do
       begin_struct(std::addressof(x), sizeof x, &typeid(T));
       static_cast<void>(inspect(*this, shown));
-      check_inspect(shown);
+      if (!check_inspect(shown)) note_mistake(typeid(T), mistakes::member_left_out::text);
       return end_struct();
     } else if constexpr (is_a<T, std::chrono::duration> || is_a<T, std::chrono::time_point>) {
       const auto* what = is_a<T, std::chrono::duration> ? "duration" : "time point";
@@ -204,6 +208,7 @@ class describer : public object_style<describer, false> {
   }
 
   schema schema_;
+  absl::Status mistake_;
   std::vector<open_struct> open_;  // the innermost is the last
   std::map<std::type_index, uint32_t> new_values_;
 };

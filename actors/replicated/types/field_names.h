@@ -15,13 +15,9 @@ template <size_t Size>
 struct literal {
   // NOLINTNEXTLINE(google-explicit-constructor): a template argument converts
   constexpr literal(const char (&from)[Size]) {
-    for (size_t i = 0; i < Size; ++i) {
-      text[i] = from[i];
-      if (from[i] == '.') ++dots;
-    }
+    for (size_t i = 0; i < Size; ++i) text[i] = from[i];
   }
   char text[Size] = {};
-  size_t dots = 0;
 };
 
 // The arguments of a macro, such as "d.name, d.cents". Their type tells one use from another.
@@ -30,7 +26,14 @@ struct field_names : std::string_view {
   constexpr field_names() : std::string_view(Text.text) {}
 
   // A name without a dot may be a local variable.
-  static constexpr size_t members = Text.dots;
+  static constexpr bool are_members() {
+    bool has_dot = false;
+    for (const char c : Text.text) {
+      if (c == ',' && !has_dot) return false;
+      if (c == ',' || c == '.') has_dot = c == '.';
+    }
+    return has_dot || Text.text[0] == '\0';
+  }
 };
 
 void skip_fields(auto& f, [[maybe_unused]] auto names, [[maybe_unused]] const auto&... values) {

@@ -1,7 +1,7 @@
 // Finds an `inspect` that loses data: it leaves out a member of an aggregate, or takes a copy.
 //
-// The log's line comes from running `inspect`. The compiler cannot do that, since it is not
-// constexpr, so it warns only if one call has all the fields.
+// A start runs `inspect`, and counts the members that it shows. The compiler cannot do that, since
+// it is not constexpr, so it judges only an `inspect` with one TROUPE_FIELDS that names members.
 #pragma once
 
 #include <concepts>
@@ -10,16 +10,19 @@
 #include <memory>
 #include <type_traits>
 
+#include <absl/status/status.h>
+
 #include "aggregate.h"
 #include "compiler_notes.h"
 #include "mistakes.h"
 #include "object_style.h"
 #include "reader.h"
+#include "schema.h"
 
 namespace troupe::mistakes {
 
 TROUPE_MISTAKE(member_left_out,
-               "`inspect` leaves out a member, whose value is lost: add it, or name it in "
+               "`inspect` leaves out a member, whose value would be lost: add it, or name it in "
                "TROUPE_TRANSIENT");
 TROUPE_MISTAKE(inspect_of_copy, "`inspect` takes a copy, so nothing is loaded: add the `&`");
 
@@ -88,9 +91,7 @@ class field_counter : public object_style<field_counter<T>, false> {
 
   template <class... Ts>
   caf::error operator()(const Ts&... values) {
-    // CAF 1.x has one call of `fields` for each object, so that counts as named.
-    using names = std::conditional_t<(is_a<Ts, field_of> && ...), field_counter, void>;
-    count<names>(value_of(values)...);
+    count<void>(value_of(values)...);
     return {};
   }
   template <class Names, class... Ts>
@@ -129,23 +130,20 @@ constexpr bool surely_leaves_out(auto /*shown*/, auto /*transient*/) {
 template <class T, class Names, class... Fields, class... Others, size_t... Transient>
 constexpr bool surely_leaves_out(types<shown_fields<Names, Fields...>> /*shown*/,
                                  types<transient_fields<Others, Transient>...> /*transient*/) {
-  constexpr size_t shown = members_in<T, Fields...>, covered = (shown + ... + Transient);
-  if constexpr (covered < members_of<T>) {
-    const bool may_repeat = std::is_void_v<Names> && shown != 0 && covered + shown <= members_of<T>;
-    const bool has_local = requires { requires Names::members < sizeof...(Fields); };
-    return !may_repeat && !has_local && (may_be_part<T, Fields> && ...);
-  }
+  if constexpr (requires { requires Names::are_members(); })
+    if constexpr ((members_in<T, Fields...> + ... + Transient) < members_of<T>)
+      return (may_be_part<T, Fields> && ...);
   return false;
 }
 
 // g++ instantiates functions breadth first. `Delay` lets it reach those that `inspect` calls.
 template <class T, int Delay = 10>
-void warn_of_left_out() {
+void report_left_out() {
   if constexpr (Delay > 0)
-    static_cast<void>(warn_of_left_out<T, Delay - 1>);
+    static_cast<void>(report_left_out<T, Delay - 1>);
   else if constexpr (surely_leaves_out<T>(compiler_notes::all<shown_of<T>>(),
                                           compiler_notes::all<transient_of<T>>()))
-    mistakes::warn<mistakes::member_left_out, T>();
+    mistakes::report<mistakes::member_left_out, T>();
 }
 
 // A state with its own snapshots keeps its `inspect` only to load earlier ones.
@@ -153,18 +151,22 @@ template <class T>
 concept countable =
     !takes_own_snapshots<T> && members_of<T> != 0 && inspectable<T, field_counter<T>>;
 
+// Returns false for a member that is left out, unless the compiler refuses the type.
 template <class T>
-void check_inspect([[maybe_unused]] T& x) {
+bool check_inspect([[maybe_unused]] T& x) {
   if constexpr (copy_probe::is_copied<T>) {
     mistakes::report<mistakes::inspect_of_copy, T>();
   } else if constexpr (countable<T>) {
     member_tally tally(std::addressof(x), sizeof x);
     field_counter<T> counter(tally);
     static_cast<void>(inspect(counter, x));
-    if (tally.has_fewer_than(members_of<T>))
-      mistakes::log(mistakes::member_left_out::text, {&typeid(T)});
-    static_cast<void>(warn_of_left_out<T>);
+    static_cast<void>(report_left_out<T>);
+    return !tally.has_fewer_than(members_of<T>);
   }
+  return true;
 }
+
+// The mistake of a container whose elements have no bytes, which the reader would refuse.
+absl::Status check_elements(const schema& of);
 
 }  // namespace troupe::codec

@@ -1,33 +1,25 @@
-// Reports a mistake that released programs may have, and that must therefore still compile.
+// Refuses a mistake of a program with one error of the compiler, which names the types.
 #pragma once
 
-#include <initializer_list>
-#include <string>
-#include <typeinfo>
-
-#include "compiler_warning.h"
-
-// NOLINTNEXTLINE(cppcoreguidelines-macro-usage): an attribute takes only a literal
+// NOLINTNEXTLINE(cppcoreguidelines-macro-usage): static_assert takes only a literal
 #define TROUPE_MISTAKE(name, sentence)                                   \
   struct name {                                                          \
     static constexpr const char* text = sentence;                        \
     template <class... Types>                                            \
-    [[TROUPE_WARNING_ATTRIBUTE("Troupe: " sentence)]] static bool in() { \
-      return true;                                                       \
+    static void in() {                                                   \
+      static_assert(::troupe::mistakes::is_correct<Types...>, sentence); \
     }                                                                    \
   }
 
 namespace troupe::mistakes {
 
-// These two log each line once in a process.
-void log(const std::string& line);
-void log(const char* text, std::initializer_list<const std::type_info*> types);
+// Compilers print a failed condition with its template arguments.
+template <class... Types>
+inline constexpr bool is_correct = false;
 
-// A warning of the compiler and a line in the log, which both name the types.
 template <class Mistake, class... Types>
 void report() {
-  warn<Mistake, Types...>();
-  log(Mistake::text, {&typeid(Types)...});
+  Mistake::template in<Types...>();
 }
 
 }  // namespace troupe::mistakes

@@ -16,7 +16,8 @@ template <template <class...> class Template, class... Ts>
 inline constexpr bool is_a<Template<Ts...>, Template> = true;
 
 template <class T>
-concept number = std::is_arithmetic_v<T> && sizeof(T) <= sizeof(uint64_t);
+concept number = std::is_arithmetic_v<T> && sizeof(T) <= sizeof(uint64_t) &&
+                 (std::is_integral_v<T> || sizeof(T) >= sizeof(float));
 template <class T>
 using bits_of = std::conditional_t<sizeof(T) == sizeof(uint32_t), uint32_t, uint64_t>;
 
@@ -59,6 +60,11 @@ concept container = std::ranges::sized_range<T> && requires(T& all, element_of<T
 template <class T>
 concept associative = container<T> && requires {
   typename T::key_type;
+};
+// A hash table that can be walked backwards keeps the order of insertion.
+template <class T>
+concept unordered = !std::ranges::bidirectional_range<T> && requires {
+  typename T::hasher;
 };
 
 namespace probe {
@@ -129,17 +135,17 @@ concept inspected_as_smaller_base = requires(Inspector& f, stand_in::smaller_bas
 // A struct that adds fields to a base class and has no `inspect` of its own, so that only the base
 // would be stored.
 template <class T, class Inspector>
-concept sliced = (inspectable<T, Inspector> ||
-                  container<T>)&&probe::lacks_own_inspect<T, Inspector> &&
-                 (aggregate_with_more_than_a_base<T> || inspected_as_smaller_base<T, Inspector>);
+concept sliced = inspectable<T, Inspector> && probe::lacks_own_inspect<T, Inspector> &&
+    (aggregate_with_more_than_a_base<T> || inspected_as_smaller_base<T, Inspector>);
 
 // All inspectors call this for a type that they cannot store, so the compiler reports the type
 // once, and names it.
 template <class T>
 void cannot_store() {
   static_assert(sizeof(T) == 0,
-                "Troupe cannot store this type exactly: give it its own inspect "
-                "function, or use a type of actors/replicated/README.md");
+                "Troupe cannot store this type exactly: give it its own `inspect`, or use a number "
+                "of up to 64 bits, an enum, a `std::string`, or a standard vector, map, set, "
+                "optional, variant or tuple");
 }
 
 }  // namespace troupe::codec

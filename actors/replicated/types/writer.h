@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "container_check.h"
 #include "object_style.h"
 #include "protobuf_schema.h"
 #include "reader.h"
@@ -130,7 +131,10 @@ class writer : public object_style<writer, false> {
   // Not inlined, as in the reader.
   template <class T>
   [[gnu::noinline]] void put_compound(const T& x) {
-    if constexpr (sliced<T, reader>) cannot_store<T>();
+    if constexpr (sliced<T, reader>)
+      cannot_store<T>();
+    else if constexpr (container<T> && !inspectable<T, writer>)
+      check_container<T>();
     if constexpr (inspectable<T, writer>) {
       static_cast<void>(inspect(*this, const_cast<T&>(x)));  // NOLINT: as CAF's inspectors do
     } else if constexpr (is_a<T, std::chrono::duration>) {
@@ -148,7 +152,7 @@ class writer : public object_style<writer, false> {
     } else if constexpr (container<T>) {
       if constexpr (requires { typename T::reader; })
         if (image_ != nullptr) return put_later(x);
-      if constexpr (requires { typename T::hasher; })
+      if constexpr (unordered<T>)
         if (sorts_) return put_sorted(x);
       put_elements(x);
     } else if constexpr (!std::is_empty_v<T>) {

@@ -1,7 +1,7 @@
-// Structs that compile. A comment such as "warned: words" says that the compiler and the log must
-// name the next struct with those words, and "logged: words" that only the log does. All other
-// structs are correct.
+// Structs that compile. A comment such as "at the start: words" says that a start must refuse the
+// next struct with those words. All other structs are correct.
 #include <array>
+#include <iostream>
 
 #include "actors/entity.h"
 
@@ -13,13 +13,7 @@ struct point {
 auto inspect(auto& f, point& s) { return TROUPE_FIELDS(f, s.x, s.y); }
 struct tag {};
 
-// warned: leaves out
-struct short_macro {
-  int a = 0, b = 0;
-};
-auto inspect(auto& f, short_macro& s) { return TROUPE_FIELDS(f, s.a); }
-
-// warned: leaves out
+// at the start: leaves out
 struct short_call {
   std::string a;
   std::optional<int> b;
@@ -30,7 +24,7 @@ troupe::compat::inspected<Inspector> inspect(Inspector& f, short_call& s) {
   return troupe::fields(f, s.a, s.c);
 }
 
-// warned: leaves out
+// at the start: leaves out
 struct short_object {
   int a = 0, b = 0, cache = 0;
 };
@@ -39,23 +33,40 @@ bool inspect(auto& f, short_object& s) {
   return f.object(s).fields(f.field("a", s.a));
 }
 
-// warned: leaves out
-struct short_base : point {
-  int z = 0;
-};
-auto inspect(auto& f, short_base& s) { return TROUPE_FIELDS(f, s.x, s.z); }
-
-// logged: leaves out
+// at the start: leaves out
 struct repeated {
   int a = 0, b = 0;
 };
 auto inspect(auto& f, repeated& s) { return f(s.a, s.a); }
 
-// warned: takes a copy
-struct copied {
+// at the start: leaves out
+struct short_beside_removed {
+  int a = 0, b = 0;
+};
+auto inspect(auto& f, short_beside_removed& s) {
+  int gone = 0;
+  troupe::removed_field(f, gone);
+  return TROUPE_FIELDS(f, s.a, gone);
+}
+
+// at the start: none of its next fields
+struct declared_late {
   int a = 0;
 };
-auto inspect(auto& f, copied s) { return TROUPE_FIELDS(f, s.a); }
+auto inspect(auto& f, declared_late& s) {
+  auto result = TROUPE_FIELDS(f, s.a);
+  troupe::former_name(f, s.a, "b");
+  return result;
+}
+
+// at the start: no stored field
+struct only_cache {
+  int cache = 0;
+};
+auto inspect(auto& f, only_cache& s) {
+  TROUPE_TRANSIENT(f, s.cache);
+  return TROUPE_FIELDS(f);
+}
 
 struct whole_base : point, tag {
   std::array<int, 2> a = {};
@@ -94,6 +105,23 @@ auto inspect(auto& f, with_local& s) {
   return TROUPE_FIELDS(f, sum, s.c);
 }
 
+struct with_unnamed_local {
+  int a = 0, b = 0, c = 0;
+};
+auto inspect(auto& f, with_unnamed_local& s) {
+  int sum = s.a + s.b;
+  return f(sum, s.c);
+}
+
+struct with_deep_name {
+  point p;
+  int a = 0, b = 0;
+};
+auto inspect(auto& f, with_deep_name& s) {
+  int sum = s.a + s.b;
+  return TROUPE_FIELDS(f, s.p.x, sum);
+}
+
 // Its constructor takes any type, but compiles only for some.
 struct length {
   length() = default;
@@ -116,14 +144,12 @@ auto inspect(auto& f, cached& s) {
 // -- replicated actors --
 
 struct nested {
-  using messages = troupe::types<short_macro, whole_base>;
+  using messages = troupe::types<point, whole_base>;
   static constexpr int version = 3;
   troupe::group_identity group;
-  std::tuple<std::vector<short_object>, short_base, repeated, copied, in_steps, delegating, tied,
-             with_local, cached>
+  std::tuple<in_steps, delegating, tied, with_local, with_unnamed_local, with_deep_name, cached>
       all;
 
-  short_call on(const short_macro&) { return {}; }
   void on(const point&) {}
 
  private:
@@ -137,46 +163,14 @@ struct generic {
   auto on(const auto& m) { return m.x; }
 };
 
-// warned: version is ignored; `migrate` never; `retired`; own snapshots; `begin_digest`
-// warned: stays empty; point.*no message; tied.*no message; not served
-struct wrong_actor {
-  using messages = troupe::types<tag>;
-  using retired = tag;
-  using public_messages = troupe::types<point>;
-  static constexpr troupe::version_range version{0, 1};
-  troupe::group_identity own_group;
-
-  void migrate() {}
-  absl::Status restore(troupe::snapshot_source&) { return {}; }
-  void begin_digest(int) {}
-  void on(const tag&) {}
-  void on(point) const {}
-  void on(const tied&, troupe::effects<wrong_actor>&) {}
-};
-auto inspect(auto& f, wrong_actor&) { return TROUPE_FIELDS(f); }
-
-// -- entities --
-
-// warned: leaves out; `migrate` never; `group`; tied.*no message; no response; `caf::error`
-struct wrong_entity {
-  using messages = troupe::types<tag>;
-  using timers = troupe::types<point>;
-  static constexpr troupe::version_range versions{0, 1};
-  troupe::group_identity group;
-  int a = 0;
-
-  void migrate(troupe::machine_version) {}
-  int on(const tag&) { return a; }
-  caf::error on(const point&) { return {}; }
-  void on(const tied&, const troupe::entity_context&) const {}
-  void on(const troupe::response<tag, int>&) {}
-  void on(const troupe::response<tag>&) {}
-};
-auto inspect(auto& f, wrong_entity&) { return TROUPE_FIELDS(f); }
+template <class... Ts>
+void print_mistakes() {
+  ((std::cout << troupe::codec::description_of<Ts>().mistake.message() << '\n'), ...);
+}
 
 int main() {
-  troupe::typed_state<nested>().description();
-  troupe::typed_state<generic>().description();
-  troupe::typed_state<wrong_actor>().description();
-  troupe::entity_detail::shard_description<wrong_entity>();
+  print_mistakes<short_call, std::vector<short_object>, repeated, short_beside_removed,
+                 declared_late, std::vector<only_cache>>();
+  std::cout << troupe::typed_state<nested>().description().mistake.message() << '\n'
+            << troupe::typed_state<generic>().description().mistake.message() << '\n';
 }

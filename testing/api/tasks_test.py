@@ -2,6 +2,7 @@
 import collections
 import contextlib
 import http.client
+import json
 import os
 import socketserver
 import threading
@@ -195,6 +196,14 @@ class TasksTest(unittest.TestCase):
         dead.end()
         dead.start()
         self.assert_stay_alive(2, 8)
+
+    def test_ctl_reports_the_exact_bytes_of_a_key(self):
+        self.start()
+        self.service.is_down = True
+        self.call('/batch/%27%F1/job')
+        task, = json.loads(ctl.do(self.cluster[0], '--json', 'tasks'))['tasks']
+        self.assertEqual(task['key'], {'base64': 'J/E='})
+        self.assertIn(r" '\'\xf1'", ctl.do(self.cluster[0], 'tasks'))
 
     def test_an_exception_ends_the_actor_of_one_host_which_fails_its_probe_and_yields(self):
         self.start('actor')

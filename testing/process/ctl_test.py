@@ -129,7 +129,7 @@ class CtlTest(unittest.TestCase):
         at = f'--node=127.0.0.1:{node.raft_port}'
         self.assertEqual(ctl.pipe(at, 'get', 'k').stdout, value + b'\n')
         self.assertEqual(self.ctl(node.raft_port, '--json', 'get', 'k'),
-                         '{"result":"\\u001b[2J\\u009b\ufffd","result_base64":"G1sySsKb/w=="}\n')
+                         '{"result":{"base64":"G1sySsKb/w=="}}\n')
         screen, terminal = os.openpty()
         self.addCleanup(os.close, screen)
         self.addCleanup(os.close, terminal)

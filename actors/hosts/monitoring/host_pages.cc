@@ -50,7 +50,7 @@ json group_json(const group_health& g) {
   return {{"name", g.name},
           {"kind", g.kind},
           {"state", name_of(g.state)},
-          {"problem", g.problem},
+          {"problem", readable_text(g.problem)},
           {"leader_id", g.leader.value},
           {"voters", std::move(voters)},
           {"asleep", g.is_asleep},
@@ -205,7 +205,7 @@ class host_source final : public page_source {
     }
     return {{"id", id_.value},
             {"version", version},
-            {"unready", unready},
+            {"unready", readable_text(unready)},
             {"disk",
              {{"free_bytes", s->disk.free == no_bound ? json() : json(s->disk.free.value)},
               {"takes_writes", !s->disk.full}}},

@@ -9,6 +9,7 @@
 #include <glog/logging.h>
 #include <nlohmann/json.hpp>
 
+#include "actors/operations/status/json_text.h"
 #include "actors/protocol/recorder/key_text.h"
 
 namespace troupe::monitoring {
@@ -32,9 +33,10 @@ class last_lines final : public google::LogSink {
     constexpr size_t max_lines = 50, max_line_bytes = 500;
     const std::lock_guard lock(mutex_);
     if (lines_.size() == max_lines) lines_.pop_front();
-    lines_.push_back({{"at", at.timestamp()},
-                      {"warns", severity != google::GLOG_INFO},
-                      {"text", line_without_keys({text, std::min(size, max_line_bytes)})}});
+    lines_.push_back(
+        {{"at", at.timestamp()},
+         {"warns", severity != google::GLOG_INFO},
+         {"text", readable_text(line_without_keys({text, std::min(size, max_line_bytes)}))}});
   }
 
  private:

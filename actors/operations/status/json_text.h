@@ -1,4 +1,4 @@
-// JSON as users get it.
+// JSON as users get it. Keys and values may be any bytes, and JSON takes only UTF-8.
 #pragma once
 
 #include <string>
@@ -7,8 +7,11 @@
 
 namespace troupe {
 
-// Paths, keys and values may be any bytes, and JSON takes text only: what is no UTF-8 becomes
-// U+FFFD. Such a member NAME of an object gets a sibling NAME_base64 with the exact bytes.
+// A string, or {"base64": …} if the bytes are no UTF-8.
+nlohmann::json json_of_bytes(const std::string& bytes);
+// Writes each string as json_of_bytes does.
 std::string json_text(nlohmann::json j);
+// For a sentence that people read, and that must stay a string: what is no UTF-8 becomes U+FFFD.
+std::string readable_text(const std::string& bytes);
 
 }  // namespace troupe

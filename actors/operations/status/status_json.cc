@@ -91,8 +91,8 @@ json machine_json(const machine_status& m) {
               {"newest_version", m.offer.supported.newest.value},
               {"auto_upgrade", !m.offer.on_order},
               {"checked_index", m.check.at.value}};
-  if (!m.halted.empty()) out["halted"] = m.halted;
-  if (!m.problem.empty()) out["problem"] = m.problem;
+  if (!m.halted.empty()) out["halted"] = readable_text(m.halted);
+  if (!m.problem.empty()) out["problem"] = readable_text(m.problem);
   if (m.diverged) out["diverged"] = true;
   if (m.disputed) out["disputed"] = true;
   return out;
@@ -125,8 +125,8 @@ std::string status_json(const status& s, const std::string& machine) {
   if (s.founding) out["founding_id"] = absl::StrCat(absl::Hex(s.founding.value, absl::kZeroPad16));
   if (s.usage) out["usage"] = usage_json(*s.usage);
   if (s.disk) out["disk"] = disk(s.disk);
-  if (!s.obstacle.empty()) out["write_obstacle"] = s.obstacle;
-  if (!s.state_lost.empty()) out["state_lost"] = s.state_lost;
+  if (!s.obstacle.empty()) out["write_obstacle"] = readable_text(s.obstacle);
+  if (!s.state_lost.empty()) out["state_lost"] = readable_text(s.state_lost);
   out["state_machine"] = machine_json(s.machine);
   if (!machine.empty()) out["machine"] = machine;
   return json_text(out);

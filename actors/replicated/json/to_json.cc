@@ -5,14 +5,13 @@
 
 #include <nlohmann/json.hpp>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/operations/status/json_text.h"
 #include "actors/replicated/json/json.h"
 #include "actors/replicated/json/json_form.h"
 #include "actors/replicated/json/protobuf_json.h"
 #include "actors/replicated/types/reader.h"
-#include "proto/utf8.h"
 
 namespace troupe::codec {
 namespace {
@@ -204,9 +203,6 @@ absl::StatusOr<std::string> to_json(const schema& type, std::string_view bytes, 
   return json_writer(type, bytes, style).write();
 }
 
-std::string json_of_text(const std::string& bytes) {
-  return is_utf8(bytes) ? nlohmann::json(bytes).dump()
-                        : absl::StrCat(R"({"base64":")", absl::Base64Escape(bytes), "\"}");
-}
+std::string json_of_text(const std::string& bytes) { return json_of_bytes(bytes).dump(); }
 
 }  // namespace troupe::codec

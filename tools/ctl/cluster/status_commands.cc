@@ -50,7 +50,8 @@ void print_members(const survey& found, const std::map<node_id, std::string>& no
   if (!json) return print(members_text(found.view, notes));
   auto object = nlohmann::json::parse(members_json(found.view));
   object["quorum"] = found.confirmed.has_value();
-  for (const auto& [id, note] : notes) object["notes"][absl::StrCat(id.value)] = note;
+  for (const auto& [id, note] : notes)
+    object["notes"][absl::StrCat(id.value)] = readable_text(note);
   print(json_text(object) + "\n");
 }
 

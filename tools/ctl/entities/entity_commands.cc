@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/runtime/compat/errors.h"
@@ -116,7 +117,7 @@ command_result list_tasks(shard_set& shards, const choices& chosen) {
                         {"failed_attempts", t.failed_attempts},
                         {"error", t.error}});
       absl::StrAppend(&text, for_terminal(t.id), " ", for_terminal(t.name), " '",
-                      for_terminal(t.key), "'");
+                      absl::CHexEscape(t.key), "'");
       if (t.failed_attempts != 0)
         absl::StrAppend(&text, ": attempt ", t.failed_attempts,
                         " has failed: ", for_terminal(t.error));

@@ -112,10 +112,14 @@ std::string health_text(const health& h) {
 
 std::string health_json(const health& h) {
   auto problems = nlohmann::json::object();
-  for (const auto& [id, problem] : h.problems) problems[absl::StrCat(id.value)] = problem;
+  for (const auto& [id, problem] : h.problems)
+    problems[absl::StrCat(id.value)] = readable_text(problem);
   nlohmann::json all = {
-      {"health", level_name(h.is)}, {"summary", h.summary}, {"problems", problems}};
-  if (h.groups) all["groups"] = *h.groups;
+      {"health", level_name(h.is)}, {"summary", readable_text(h.summary)}, {"problems", problems}};
+  if (h.groups) {
+    auto& groups = all["groups"] = nlohmann::json::object();
+    for (const auto& [name, problem] : *h.groups) groups[name] = readable_text(problem);
+  }
   return json_text(all);
 }
 

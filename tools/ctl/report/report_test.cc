@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/operations/status/json_text.h"
 #include "tools/kv/format/entry.h"
 
 namespace troupe::tools {
@@ -28,8 +29,13 @@ TEST(Report, ResultsAsJson) {
   EXPECT_EQ(result_json(parse_result("+OK\r\n")), R"({"result":"OK"})");
   EXPECT_EQ(result_json(parse_result(":3\r\n")), R"({"result":3})");
   EXPECT_EQ(result_json(parse_result("$-1\r\n")), R"({"result":null})");
-  EXPECT_EQ(result_json(parse_result("$1\r\n\xff\r\n")),
-            "{\"result\":\"\xEF\xBF\xBD\",\"result_base64\":\"/w==\"}");
+  EXPECT_EQ(result_json(parse_result("$1\r\n\xff\r\n")), R"({"result":{"base64":"/w=="}})");
+}
+
+TEST(Report, JsonKeepsBytesAtAnyDepthAndSentencesStayStrings) {
+  EXPECT_EQ(json_text({{"keys", {"a", "\xf1", {{"key", "\xf2"}}}}}),
+            R"({"keys":["a",{"base64":"8Q=="},{"key":{"base64":"8g=="}}]})");
+  EXPECT_EQ(json_text(readable_text("a\xff")), "\"a\xEF\xBF\xBD\"");
 }
 
 TEST(Report, BusiestCommandsAndKeysWhateverClientsCalledThem) {

@@ -78,6 +78,33 @@ class WaitingTest(unittest.TestCase):
         restock(host)
         self.assertEqual(receive(connection)[::2], (200, 1))
 
+    def test_a_condition_is_honoured_or_refused(self):
+        host, = start(self, 1)
+        _, tag, _ = get(host, VIEW)
+        date = 'Thu, 31 Jan 2030 12:00:00 GMT'
+        for path, body in (('/stock/tea/restock', {'count': 1}),
+                           ('/purchase/1/run', {'customer': 'ann', 'card': 'good'})):
+            for header in ({'If_Match': tag}, {'If_Match': '*'}, {'If_None_Match': '*'},
+                           {'If_Unmodified_Since': date}, {'If_Modified_Since': date},
+                           {'If_Range': tag}):
+                status, answer = host.call(path, body, **header)
+                self.assertEqual(status, 400, (path, header))
+                self.assertIn('let its handler compare', answer['error'])
+        self.assertEqual(get(host, '/purchase/1/result', If_Match='"other"')[0], 404)
+        for headers, status in (({'If_Match': tag}, 200), ({'If_Match': f'"other", {tag}'}, 200),
+                                ({'If_Match': '*'}, 200), ({'If_Match': '"other"'}, 412),
+                                ({'If_Match': f'W/{tag}'}, 412), ({'If_Match': ''}, 412),
+                                ({'If_Match': tag, 'If_None_Match': tag}, 304),
+                                ({'If_Match': '"other"', 'If_None_Match': tag}, 412),
+                                ({'If_Match': tag, 'Accept': 'text/event-stream'}, 400),
+                                ({'If_Unmodified_Since': date}, 400),
+                                ({'If_Modified_Since': date}, 200), ({'If_Range': tag}, 200)):
+            self.assertEqual(get(host, VIEW, **headers)[0], status, headers)
+        for path in '/order/list_entities', '/order/read_changes', '/openapi.json':
+            for headers in {'If_Match': tag}, {'If_None_Match': '*'}:
+                self.assertEqual(get(host, path, **headers)[0], 400, (path, headers))
+        self.assertEqual(get(host, '/openapi.json', If_None_Match=tag)[0], 200)
+
     def test_waiters_at_any_host_get_the_newest_answer_through_a_kill_and_none_that_is_older(self):
         four = start(self, 4)
         streams = [self.stream_at(host) for host in four]

@@ -185,6 +185,7 @@ set(troupe_library_units
   "actors/operations/api/api_certificate.cc
     actors/operations/api/api_operation.cc
     actors/operations/api/api_port.cc
+    actors/operations/api/conditions.cc
     actors/operations/api/openapi.cc
     actors/operations/api/token_file.cc
     actors/operations/api/wait_headers.cc"
@@ -839,6 +840,7 @@ set(troupe_headers
   "actors/operations/api/api_certificate.h"
   "actors/operations/api/api_operation.h"
   "actors/operations/api/api_port.h"
+  "actors/operations/api/conditions.h"
   "actors/operations/api/openapi.h"
   "actors/operations/api/token_file.h"
   "actors/operations/api/wait_headers.h"

@@ -13,6 +13,7 @@
 #include "actors/member.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/sockets.h"
+#include "actors/operations/api/conditions.h"
 #include "actors/operations/api/openapi.h"
 #include "actors/operations/service/stop_signals.h"
 #include "actors/protocol/messages/patience.h"
@@ -63,10 +64,12 @@ bool has_run_in(const std::string& data_dir) {
 }
 
 // The IETF's draft puts the key in quotes, and most clients do not. Two such headers have been
-// joined by a comma.
+// joined by a comma. Go's client repeats a POST by itself if it has a header of either name.
 std::optional<std::string> idempotency_key_in(const http::request& r) {
-  if (!r.headers.contains("idempotency-key")) return "";
-  auto key = r.header("idempotency-key");
+  auto header = r.headers.find("idempotency-key");
+  if (header == r.headers.end()) header = r.headers.find("x-idempotency-key");
+  if (header == r.headers.end()) return "";
+  auto key = header->second;
   if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"'))
     key = key.substr(1, key.size() - 2);
   if (key.empty() || key.size() > max_idempotency_key_bytes || absl::StrContains(key, ','))
@@ -98,6 +101,11 @@ bool may_be_of_web_page(const http::request& r) {
   if (const auto site = r.header("sec-fetch-site"); !site.empty()) return site != "none";
   return is_get_or_head(r) && r.path != document_path &&
          r.header("user-agent").starts_with("Mozilla/") && r.headers.contains("accept-language");
+}
+
+condition_target condition_target_of(const api_operation& o) {
+  if (!o.is_read) return condition_target::write;
+  return o.has_tags ? condition_target::tagged_read : condition_target::untagged_read;
 }
 
 http::reply with_header(http::reply made, const char* line) {
@@ -218,7 +226,7 @@ std::optional<http::reply> api_port::check(const http::request& head) {
   if (auto refused = check_caller(head)) return refused;
   if (!serves_) return api_error(503, "the service is starting");
   if (head.path == document_path) {
-    if (is_get_or_head(head)) return std::nullopt;
+    if (is_get_or_head(head)) return refusal_of_conditions(head, condition_target::untagged_read);
     return with_header(api_error(405, "use GET"), "Allow: GET, HEAD");
   }
   // Ignoring any of these would do something else than the caller has asked for.
@@ -284,6 +292,8 @@ api_call api_port::route(const http::request& r, http::responder respond) {
                       : with_header(api_error(405, "send a write with POST"), "Allow: POST"));
   if (is_get_or_head(r) && !r.body.empty())
     return answer(api_error(400, "the fields of a GET belong after a '?', not in a body"));
+  if (auto refused = refusal_of_conditions(r, condition_target_of(o)))
+    return answer(*std::move(refused));
   auto query = fields_in_query(r.query);
   if (!query) return answer(api_error(400, "a '%' in the query is written as %25"));
   auto idempotency_key = idempotency_key_in(r);

@@ -12,6 +12,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
+#include "actors/operations/api/api_operation.h"
 
 namespace troupe {
 namespace {
@@ -42,14 +43,22 @@ std::optional<duration> wait_in(const http::request& r) {
   return wait;
 }
 
+bool has_tag_of(const http::reply& answer, const std::string& tag,
+                const std::vector<std::string>& tags) {
+  return std::ranges::any_of(tags, [&](const std::string& one) {
+    return one == tag || (one == "*" && answer.content.status == 200);
+  });
+}
+
 }  // namespace
 
-// A proxy that compresses a response makes its tag weak.
+// A proxy that compresses a response makes its tag weak. For If-Match a weak tag equals none.
 wait_headers wait_headers::in(const http::request& r) {
   wait_headers found{.wait = wait_in(r)};
   for (const auto* header : {"if-none-match", "last-event-id"})
     for (const auto& tag : elements_of(r, header))
       found.known_tags.emplace_back(absl::StripPrefix(tag, "W/"));
+  if (r.headers.contains("if-match")) found.expected_tags = elements_of(r, "if-match");
   const auto accept = r.headers.find("accept");
   found.wants_stream = r.method != "HEAD" && accept != r.headers.end() &&
                        absl::StartsWithIgnoreCase(accept->second, "text/event-stream");
@@ -57,9 +66,7 @@ wait_headers wait_headers::in(const http::request& r) {
 }
 
 bool wait_headers::knows(const http::reply& answer, const std::string& tag) const {
-  return std::ranges::any_of(known_tags, [&](const std::string& known) {
-    return known == tag || (known == "*" && answer.content.status == 200);
-  });
+  return has_tag_of(answer, tag, known_tags);
 }
 
 tagged_reply::tagged_reply(http::reply answer) : reply(std::move(answer)) {
@@ -71,6 +78,10 @@ tagged_reply::tagged_reply(http::reply answer) : reply(std::move(answer)) {
 http::reply unless_known(tagged_reply answer, const wait_headers& caller) {
   auto reply = std::move(answer.reply);
   if (reply.content.status >= 500) return reply;
+  // As RFC 9110 says, an error of the handler goes before the condition.
+  if (caller.expected_tags && reply.content.status < 400 &&
+      !has_tag_of(reply, answer.tag, *caller.expected_tags))
+    return api_error(412, "the answer does not have the ETag of If-Match");
   if (caller.knows(reply, answer.tag)) reply = {{304, "", reply.content.type}};
   absl::StrAppend(&reply.headers, "ETag: \"", answer.tag, "\"\r\n");
   return reply;

@@ -16,7 +16,8 @@ struct wait_headers {
   // Whether the caller has the answer with this tag.
   bool knows(const http::reply& answer, const std::string& tag) const;
 
-  std::vector<std::string> known_tags = {};  // without their quotes
+  std::vector<std::string> known_tags = {};                    // without their quotes
+  std::optional<std::vector<std::string>> expected_tags = {};  // of If-Match
   std::optional<duration> wait = {};
   bool wants_stream = false;
 };
@@ -29,8 +30,8 @@ struct tagged_reply {
   std::string tag;  // a hash of the status and the body, without quotes
 };
 
-// Returns the answer with its ETag, or 304 if the caller has it. A failure of the service, which is
-// a status from 500 on, stays as it is.
+// Returns the answer with its ETag, 412 if the caller expects another, or 304 if the caller has it.
+// A failure of the service, which is a status from 500 on, stays as it is.
 http::reply unless_known(tagged_reply answer, const wait_headers& caller);
 // The same as a server-sent event; an empty one if the caller has it.
 http::reply as_event(const tagged_reply& answer, const wait_headers& caller);

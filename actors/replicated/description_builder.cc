@@ -1,5 +1,7 @@
 #include "actors/replicated/description_builder.h"
 
+#include <utility>
+
 namespace troupe {
 
 description_builder::description_builder(const std::string& state_name)
@@ -49,9 +51,13 @@ void description_builder::add_kind(const request_kind& kind) { made_->kinds.push
 void description_builder::set_is_read(type_hash id, bool is_read) {
   made_->types.is_read[id] = is_read;
 }
-void description_builder::add_public(const actor_description::public_message& m,
-                                     const public_form& form) {
-  made_->types.public_forms.value()[m.id] = form;
+void description_builder::add_public(const actor_description::public_message& m, public_form form,
+                                     bool is_wrapped) {
+  using use = codec::request_rules::use;
+  form.rules =
+      codec::request_rules::of(*m.message, is_wrapped ? m.message->root().parts.back().type : 0,
+                               made_->types.is_read.at(m.id) ? use::read : use::write);
+  made_->types.public_forms.value()[m.id] = std::move(form);
   made_->public_messages.push_back(m);
 }
 void description_builder::add_output(type_hash id) { made_->outputs.insert(id); }

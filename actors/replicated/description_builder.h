@@ -2,6 +2,7 @@
 // type's functions. The code that fills the containers is compiled once, here.
 #pragma once
 
+#include <concepts>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -46,7 +47,7 @@ class description_builder {
   void add_kind(const request_kind& kind);
   void set_is_read(type_hash id, bool is_read);
   // Does nothing unless `M` is a public message of `T`. `Logged` is `M`, or its wrapper. `names`
-  // replace those of `M` in its path.
+  // replace those of `M` in its path. set_is_read comes first.
   template <class T, class M, class Result, class Logged = M>
   void add_if_public([[maybe_unused]] type_hash awaits = 0,
                      [[maybe_unused]] const std::vector<std::string>& names = {}) {
@@ -55,7 +56,8 @@ class description_builder {
           {id_of<Logged>(), since_version<M>(), &codec::description_of<Logged>().with_cpp_names,
            &codec::description_of<Result>().with_cpp_names, awaits},
           {names_of<T>(), names.empty() ? names_of<M>() : names, ignores_unknown_fields<M>,
-           has_times_as_text<T>});
+           has_times_as_text<T>},
+          /*is_wrapped=*/!std::same_as<M, Logged>);
   }
   void add_output(type_hash id);
   void add_notice(type_hash id);
@@ -71,7 +73,7 @@ class description_builder {
   void add_call(const call_functions& call);
 
  private:
-  void add_public(const actor_description::public_message& m, const public_form& form);
+  void add_public(const actor_description::public_message& m, public_form form, bool is_wrapped);
   type_hash add_type(const described_type& type, const std::string& result);
 
   actor_description* made_;

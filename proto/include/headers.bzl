@@ -139,6 +139,7 @@ PUBLIC_HEADERS = [
     "actors/replicated/types/protobuf_schema.h",
     "actors/replicated/types/reader.h",
     "actors/replicated/types/request_kind.h",
+    "actors/replicated/types/request_rules.h",
     "actors/replicated/types/response.h",
     "actors/replicated/types/schema.h",
     "actors/replicated/types/storable.h",

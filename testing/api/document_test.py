@@ -45,7 +45,13 @@ class DocumentTest(unittest.TestCase):
         self.assertEqual([o for o in objects_in(whole) if 'nullable' in o and 'type' not in o], [])
         self.assertCountEqual([name for name in whole['components']['schemas'] if '.' not in name],
                               ['failure', 'look_get', 'parcel', 'parcel_input', 'part',
-                               'part_input', 'speed', 'unit'])
+                               'part_input', 'speed', 'speed_input', 'unit', 'unit_input'])
+        self.assertEqual(whole['components']['schemas']['unit_input'],
+                         {'type': 'string', 'enum': ['piece', 'box']})
+        self.assertEqual(whole['components']['schemas']['shelf.parcel']['required'],
+                         ['in', 'label', 'cooling'])
+        self.assertEqual([path for path, o in whole['paths'].items()
+                          if o['post']['requestBody'].get('required')], ['/shelf/parcel'])
         self.assertEqual(urllib.parse.urljoin('http://proxy/prefix/openapi.json',
                                               whole['servers'][0]['url']), 'http://proxy/prefix/')
 

@@ -12,6 +12,7 @@
 #include "actors/tasks.h"
 
 struct job {
+  static constexpr bool allows_missing_fields = true;
   uint32_t count = 1, ms = 0;
   std::string fault;  // "crash", "exit", or "throw"
 };

@@ -82,6 +82,20 @@ class MessagesTest(unittest.TestCase):
             self.assertEqual(host.call('/shelf/ann/put', Idempotency_Key=key)[0], 400, key)
         self.assertEqual(host.call('/shelf/ann/look'), (200, 6))
 
+    def test_a_write_needs_its_fields_and_an_enum_its_names(self):
+        for kind, path in (('actor', '/shelf'), ('entities', '/shelf/ann')):
+            host, = hosts.start(self, kind, 1)
+            self.assertEqual(host.call(path + '/parcel', PARCEL), (200, PARCEL))
+            for body, text in ((None, 'in: it is required'),
+                               ({**PARCEL, 'cooling': [True]}, 'cooling[1]: it is required'),
+                               ({**PARCEL, 'inner': [{'in': 'box'}]},
+                                'inner[0].label: it is required'),
+                               ({**PARCEL, 'in': 7}, 'in: expected one of piece, box')):
+                self.assertEqual(host.call(path + '/parcel', body), error(400, text))
+            self.assertEqual(host.call(path + '/look_get', {'pace': 100})[1]['pace'], 100)
+            self.assertEqual(host.call(path + '/look_get?pace=99', method='GET'),
+                             error(400, 'pace: expected one of slow, 100'))
+
     def test_a_read_is_also_a_get_with_its_fields_in_the_query(self):
         host, = hosts.start(self, 'entities', 1)
         host.call('/shelf/ann/put')
@@ -105,6 +119,7 @@ class MessagesTest(unittest.TestCase):
         for kind, path in (('actor', '/shelf'), ('entities', '/shelf/ann')):
             cluster = hosts.start(self, kind, 2)
             self.assertEqual(cluster[0].call(path + '/put', Idempotency_Key='k'), (200, 1))
+            self.assertEqual(cluster[0].call(path + '/put', X_Idempotency_Key='k'), (200, 1))
             cluster[0].call(path + '/tag', '{"marks":{"1":true,"2":true}}', Idempotency_Key='t')
             cluster[0].process.terminate()  # with a snapshot
             cluster[0].end()

@@ -167,9 +167,26 @@ struct purchase : shortened::state<add> {
 
 }  // namespace widened
 
+// A field is appended, and is not declared optional.
+namespace extended {
+
+struct add {
+  static constexpr std::array former_names{"first::add"};
+  int32_t cents = 0;
+  std::string reason;
+  friend auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.cents, m.reason); }
+};
+
+struct purchase : shortened::state<add> {
+  using messages = troupe::types<first::view, add, shortened::discount>;
+  using public_messages = messages;
+};
+
+}  // namespace extended
+
 TROUPE_MESSAGE_TYPES(200, first::view, first::add, first::rebate, first::receipt, renamed::discount,
                      renamed::receipt<int32_t>, renamed::receipt<int64_t>, shortened::discount,
-                     widened::add, widened::due_date);
+                     widened::add, widened::due_date, extended::add);
 
 template <class T>
 void run_entities(caf::actor_system& system) {
@@ -188,6 +205,7 @@ void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) 
       {"renamed", run_entities<renamed::purchase>},
       {"shortened", run_entities<shortened::purchase>},
       {"widened", run_entities<widened::purchase>},
+      {"extended", run_entities<extended::purchase>},
       {"first_actor", run_actor<first::order>},
       {"widened_actor", run_actor<widened::purchase>}};
   const char* chosen = std::getenv("AS");  // NOLINT(concurrency-mt-unsafe): no thread sets one

@@ -3,9 +3,12 @@
 //
 // The types of /exact/ have nothing that OpenAPI cannot say. Those of /loose/ also have tuples,
 // maps with numbers as keys, sets of any type, and times of any unit.
+#include <array>
 #include <cstdlib>
 #include <iostream>
+#include <optional>
 #include <random>
+#include <set>
 
 #include "actors/operations/api/api_port.h"
 #include "actors/replicated.h"
@@ -46,6 +49,16 @@ class random_type {
     return add_around({kind::structure, 0, what + " in " + units[below(is_loose_ ? 5 : 2)] + " s"},
                       {count});
   }
+  uint32_t add_enum() {
+    const std::array<std::optional<std::set<int64_t>>, 3> unnamed{std::nullopt, std::set<int64_t>(),
+                                                                  std::set<int64_t>{100}};
+    const auto which = below(unnamed.size());
+    return add({.what = kind::unsigned_number,
+                .size = 8,
+                .names = {{0, "slow"}, {2, "fast"}},
+                .cpp_name = absl::StrCat("shop::speed", which),
+                .unnamed_enumerators = unnamed.at(which)});
+  }
   uint32_t add_scalar() {
     switch (below(6)) {
       case 0:
@@ -55,10 +68,7 @@ class random_type {
       case 2:
         return add({kind::text});
       case 3:
-        return add({.what = kind::unsigned_number,
-                    .size = 8,
-                    .names = {{0, "slow"}, {2, "fast"}},
-                    .cpp_name = "shop::speed"});
+        return add_enum();
       case 4:
         return add_time();
       default:

@@ -106,6 +106,23 @@ class ReleasesTest(unittest.TestCase):
         self.assertEqual(self.await_status(200, three[2], '/order/due_date', DATE),
                          '2030-02-01T12:00:00Z')
 
+    def test_a_write_without_an_appended_field_gets_400_only_after_the_rollout(self):
+        three = start(self, 'shortened', 3)
+        request = '/purchase/ann/add', {'cents': 1}
+        self.await_status(200, three[0], *request)
+        code, said = check('extended', f'127.0.0.1:{three[0].raft_port}')
+        self.assertEqual((code, said.count('required')), (0, 1), said)
+        self.assertIn('field 2 (reason) is new and required', said)
+        restart(three[0], 'extended')
+        self.assertEqual(three[0].call(*request)[0], 503)
+        self.assertEqual(self.await_status(400, three[0], request[0], {})['error'],
+                         'cents: it is required')
+        self.assertEqual(self.await_status(200, three[1], *request), 2)
+        for host in three[1:]:
+            restart(host, 'extended')
+        self.assertEqual(self.await_status(400, three[0], *request)['error'],
+                         'reason: it is required')
+
     def test_an_old_host_without_a_replica_of_the_shard_passes_a_wider_result_on(self):
         four = start(self, 'first', 4)
 

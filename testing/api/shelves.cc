@@ -92,7 +92,7 @@ struct shelf {
     return count;
   }
   int64_t on(const look& /*m*/) const { return count; }
-  static parcel on(const parcel& m) { return m; }
+  parcel on(const parcel& m) { return m; }            // NOLINT: a static handler would be a read
   look_get on(const look_get& m) const { return m; }  // NOLINT: only a const handler is a read
   void on(const tag& m) { count += std::ssize(m.marks); }
   void on(const restock& /*m*/) { count = 100; }

@@ -384,6 +384,7 @@ set(troupe_library_units
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
     actors/replicated/types/renames.cc
+    actors/replicated/types/request_rules.cc
     actors/replicated/types/response.cc
     actors/replicated/types/schema.cc
     actors/replicated/types/value_hash.cc
@@ -1134,6 +1135,7 @@ set(troupe_headers
   "actors/replicated/types/released_entries.h"
   "actors/replicated/types/renames.h"
   "actors/replicated/types/request_kind.h"
+  "actors/replicated/types/request_rules.h"
   "actors/replicated/types/response.h"
   "actors/replicated/types/schema.h"
   "actors/replicated/types/storable.h"

@@ -18,6 +18,7 @@ struct workflow_result {
 
 struct cancel_workflow {
   static constexpr std::string_view log_name = "troupe::cancel";
+  static constexpr bool allows_missing_fields = true;
   // Ends a run that is stopped or full, without undoing anything.
   bool abandon = false;
 

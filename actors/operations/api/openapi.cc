@@ -150,6 +150,9 @@ std::string openapi_document(std::span<const api_operation> operations, bool nee
     made["components"]["schemas"].update(json::parse(o.schemas));
     if (auto& message = made["components"]["schemas"][o.schema_name()]; !message.contains("$ref"))
       message["title"] = o.message;
+    if (const auto& message = made["components"]["schemas"][o.schema_name()];
+        message.contains("required") || message.contains("minItems"))
+      path["post"]["requestBody"]["required"] = true;
   }
   if (needs_token) {
     made["components"]["securitySchemes"]["token"] = {{"type", "http"}, {"scheme", "bearer"}};

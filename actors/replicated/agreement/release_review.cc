@@ -42,7 +42,9 @@ std::vector<std::string> breaks_in(const message_type& before, const public_form
     return schema::parse(bytes).value_or(schema{{{}}});
   };
   std::vector<std::string> found;
-  for (const auto& clause : codec::breaks_in_request(parse(before.schema), parse(now.schema)))
+  for (const auto& clause :
+       codec::breaks_in_request(old_form.rules.applied_to(parse(before.schema)),
+                                form.rules.applied_to(parse(now.schema))))
     found.push_back("in the request, " + clause);
   if (old_form.ignores_unknown_fields && !form.ignores_unknown_fields)
     found.emplace_back("in the request, unknown fields are refused");
@@ -64,7 +66,7 @@ void review_public_messages(const program_types& before, const program_types& no
   for (auto [id, old_form] : before.public_forms.value_or(forms)) {
     const auto* old_type = before.find_handled(id);
     if (old_type == nullptr || before.retired.contains(id)) continue;
-    if (!before.public_forms) old_form.has_times_as_text = old_form.ignores_unknown_fields = false;
+    if (!before.public_forms) old_form = {old_form.type_names, old_form.message_names};
     const bool is_served = forms.contains(id) && !now.retired.contains(id);
     for (const auto& path : lost_paths(old_form, is_served ? forms.at(id) : public_form()))
       warn(path, "it is no longer served");

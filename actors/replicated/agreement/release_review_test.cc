@@ -33,8 +33,16 @@ struct store {
     std::chrono::seconds delay = {};
     troupe::former_name(f, m.amount, "count");
     troupe::removed_field(f, delay);
-    troupe::required_field(f, m.at);
+    troupe::required_field(f, m.amount);
     return TROUPE_FIELDS(f, m.amount, m.at, delay);
+  }
+};
+template <bool IsDeclared>
+struct longer : plain<> {
+  int32_t limit = 0;
+  friend auto inspect(auto& f, longer& m) {
+    if (IsDeclared) troupe::optional_field(f, m.limit);
+    return TROUPE_FIELDS(f, m.count, m.at, m.delay, m.limit);
   }
 };
 struct forgetful {
@@ -51,7 +59,10 @@ struct shelf {
   using public_messages = std::conditional_t<IsPublic, messages, troupe::types<>>;
   State count = 0;
 
-  static Message on(const Message& m) { return m; }
+  Message on(const Message& m) {
+    ++count;
+    return m;
+  }
   friend auto inspect(auto& f, shelf& s) { return TROUPE_FIELDS(f, s.count); }
 };
 
@@ -93,9 +104,27 @@ TEST(release_review_test, it_names_what_a_request_can_no_longer_do) {
   EXPECT_THAT(dropped, Contains(EndsWith("in the request, the field `count` is gone")));
 }
 
+TEST(release_review_test, it_names_an_appended_field_that_a_write_needs) {
+  EXPECT_THAT((warnings<first, shelf<longer<false>>>()),
+              ElementsAre(HasSubstr("field 4 (limit) is new and required")));
+  EXPECT_THAT((warnings<first, shelf<longer<true>>>()), ElementsAre());
+  EXPECT_THAT((warnings<shelf<longer<true>>, shelf<longer<false>>>()),
+              ElementsAre(EndsWith("field 4 (limit) is required")));
+}
+
+TEST(release_review_test, it_names_what_release_0_7_has_taken_and_this_one_refuses) {
+  const auto format = machine_of<first>()->format();
+  auto of_0_7 = program_types::parse(format->description()).value();
+  for (auto& [id, form] : of_0_7.public_forms.value()) form.rules = {};
+  EXPECT_THAT(
+      format->review_release({of_0_7.bytes(), true}).warnings,
+      ElementsAre(EndsWith("`at` takes only its enumerators"), EndsWith("field 2 (at) is required"),
+                  EndsWith("field 3 (delay) is required")));
+}
+
 TEST(release_review_test, it_names_what_is_new_in_a_result) {
   EXPECT_THAT((warnings<first, shelf<store>>()),
-              ElementsAre(EndsWith("in the request, field 2 (at) is required"),
+              ElementsAre(EndsWith("in the request, field 1 (amount) is required"),
                           EndsWith("in the result, the field `delay` is gone")));
   EXPECT_THAT((warnings<first, shelf<plain<int64_t, more_steps>>>()),
               ElementsAre(EndsWith("`count` is int64, and no longer int32"),

@@ -47,6 +47,12 @@ std::vector<std::string> type_names_in_paths(const program_types& program, const
                                                                        : std::vector{kind});
 }
 
+codec::schema request_schema(const codec::schema& logged, const public_form& form,
+                             bool is_wrapped) {
+  const auto whole = form.rules.applied_to(logged);
+  return is_wrapped ? whole.of_last_field() : whole;
+}
+
 absl::StatusOr<std::string> read_request(const codec::schema& message, const public_form& form,
                                          const api_request& request) {
   return request.body.empty() ? codec::from_query(message, request.query, style_of(form))
@@ -83,7 +89,7 @@ json_message::json_message(const actor_description& program,
       which_(which),
       form_(program.types.public_forms.value().at(which.id)),
       is_read_(program.types.is_read.at(which.id)),
-      message_(program.is_shard ? which.message->of_last_field() : *which.message),
+      message_(request_schema(*which.message, form_, program.is_shard)),
       result_(*which.result) {}
 
 api_operation json_message::describe(const std::string& kind, std::string key_name) const {

@@ -15,6 +15,8 @@ namespace troupe {
 std::vector<std::string> type_names_in_paths(const program_types& program, const public_form& form,
                                              const std::string& kind);
 codec::json_style style_of(const public_form& form);
+// The schema by which requests are read. A shard logs each message in a wrapper.
+codec::schema request_schema(const codec::schema& logged, const public_form& form, bool is_wrapped);
 // Returns the bytes of the message in a request.
 absl::StatusOr<std::string> read_request(const codec::schema& message, const public_form& form,
                                          const api_request& request);

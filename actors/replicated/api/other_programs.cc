@@ -145,7 +145,7 @@ void other_programs::add_messages(const std::string& kind, const program_types& 
     const auto whole = codec::schema::parse(type != nullptr ? type->schema : "");
     if (!whole || (is_shard && whole->root().parts.empty()) || other.retired.contains(id)) continue;
     const known_message known{
-        is_shard ? whole->of_last_field() : *whole, form,
+        request_schema(*whole, form, is_shard), form,
         own.find(id) != nullptr && protobuf_in(type->schema) != protobuf_in(own.find(id)->schema)};
     for (const auto& type_name : type_names_in_paths(other, form, is_shard ? "" : kind))
       for (const auto& name : form.message_names)

@@ -7,6 +7,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "actors/replicated/json/json.h"
 #include "actors/replicated/json/json_form.h"
@@ -37,13 +38,27 @@ std::optional<Number> integer_in(const schema::type& t, const nlohmann::json& va
   return error == std::errc() && end == text.data() + text.size() ? checked(n) : std::nullopt;
 }
 
+// Precondition: `t` has `unnamed_enumerators`.
+bool is_enumerator(const schema::type& t, const nlohmann::json& value) {
+  if (value.is_string() && enumerator_named(t, value.get_ref<const std::string&>())) return true;
+  const auto n = integer_in<int64_t>(t, value);
+  return n && t.unnamed_enumerators.value().contains(*n);
+}
+
+std::string list_of_enumerators(const schema::type& t) {
+  std::vector<std::string> all;
+  for (const auto& [number, name] : t.names) all.push_back(name);
+  for (const auto number : t.unnamed_enumerators.value()) all.push_back(std::to_string(number));
+  return absl::StrJoin(all, ", ");
+}
+
 // Each function appends the bytes of a value, or returns false.
 class json_reader {
  public:
   using json = nlohmann::json;
   using type = schema::type;
 
-  // An export has whatever counts the program has stored, and may be older than a required field.
+  // An export has whatever numbers the program has stored, and may be older than a required field.
   enum class source : uint8_t { caller, exported };
 
   json_reader(const schema& all, source from, json_style style)
@@ -72,11 +87,8 @@ class json_reader {
         return put_real(t, value);
       case json_form::text:
         return put_text(value);
-      case json_form::protobuf: {
-        const auto bytes = protobuf_from_json(*find_protobuf(t.detail), value.dump(),
-                                              style_.ignores_unknown_fields);
-        return bytes.ok() ? add(*bytes) : fail(bytes.status().message());
-      }
+      case json_form::protobuf:
+        return put_protobuf(t, value);
       case json_form::time:
         return put_time(t, value);
       case json_form::object:
@@ -96,7 +108,17 @@ class json_reader {
     return put_sequence(t, value);
   }
 
+  bool put_protobuf(const type& t, const json& value) {
+    const auto& descriptor = *find_protobuf(t.detail);
+    if (source_ == source::caller)
+      if (const auto why = why_no_enumerator(descriptor, value); !why.empty()) return fail(why);
+    const auto bytes = protobuf_from_json(descriptor, value.dump(), style_.ignores_unknown_fields);
+    return bytes.ok() ? add(*bytes) : fail(bytes.status().message());
+  }
+
   bool put_integer(const type& t, const json& value) {
+    if (t.unnamed_enumerators && source_ == source::caller && !is_enumerator(t, value))
+      return fail("expected one of ", list_of_enumerators(t));
     const integer_range range(t);
     if (!range.is_signed) {
       if (const auto n = integer_in<uint64_t>(t, value); n && *n <= range.max) return add(*n);

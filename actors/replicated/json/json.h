@@ -18,8 +18,8 @@ struct json_style {
   bool writes_former_names = false;
 };
 
-// Returns the value's bytes. A missing field has its initial value. An error names the field, and
-// is kResourceExhausted for a value beyond 4 MiB.
+// Returns the value's bytes. A missing field has its initial value, unless it is required (see
+// request_rules.h). An error names the field, and is kResourceExhausted for a value beyond 4 MiB.
 absl::StatusOr<std::string> from_json(const schema& type, std::string_view text,
                                       json_style style = {});
 

@@ -40,6 +40,7 @@ class break_finder {
     if (is_result_ && now.what < schema::kind::text && now.size > before.size)
       add("$0 is $1, and no longer $2", place, text_of(now), text_of(before));
     compare_enumerators(before, now);
+    if (!is_result_) compare_numbers_of_enums(before, now, place);
   }
 
   void compare_fields(const type& before, const type& now) {
@@ -59,7 +60,11 @@ class break_finder {
       const auto& field = now.parts[i];
       const auto* earlier = i < before.parts.size() ? &before.parts[i] : nullptr;
       if (earlier != nullptr && earlier->declared.is_required) continue;
-      if (field.declared.is_required)
+      if (field.declared.is_required && earlier == nullptr)
+        add("$0 is new and required. If callers may leave it out, declare it with "
+            "`troupe::optional_field`",
+            label_of(now, i));
+      else if (field.declared.is_required)
         add("$0 is required", label_of(now, i));
       else if (earlier != nullptr && has_other_initial_value(*earlier, field))
         add("$0 has another value if it is missing", label_of(now, i));
@@ -105,6 +110,13 @@ class break_finder {
     for (const auto& [name, value] : names)
       if (enumerator_named(now, name) != value)
         add("the enumerator `$0` is gone", printable_name(name));
+  }
+
+  void compare_numbers_of_enums(const type& before, const type& now, const std::string& place) {
+    if (!now.unnamed_enumerators) return;
+    if (!before.unnamed_enumerators) return add("$0 takes only its enumerators", place);
+    for (const auto number : *before.unnamed_enumerators)
+      if (!now.unnamed_enumerators->contains(number)) add("$0 no longer takes $1", place, number);
   }
 
   void add(absl::string_view format, const auto&... values) {

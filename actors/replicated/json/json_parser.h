@@ -19,7 +19,8 @@ struct json_limits {
 // A number such as 5.0 or 1.0E7 becomes an integer.
 absl::StatusOr<nlohmann::json> parse_json(std::string_view text, json_limits limits = {});
 
-// As from_json, for what was exported: a time point may have any count.
+// As from_json, for what was exported: any field may be missing, a time point may have any count,
+// and an enum any number.
 absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value);
 
 }  // namespace troupe::codec

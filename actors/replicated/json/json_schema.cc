@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include <nlohmann/json.hpp>
 
@@ -69,33 +71,48 @@ class json_describer {
  private:
   json part(const type& t, size_t i) { return refer_to(type_of_part(all_, t, i)); }
 
-  // The initial values of a struct's fields depend on the struct that has it.
+  // The initial values of a struct's fields, and which are required, depend on where it is used.
   std::string name_of(const type& t) const {
     const bool is_struct = t.what == schema::kind::structure;
-    const bool is_input = is_struct && role_ == role::message;
+    const bool is_input = role_ == role::message && (is_struct || t.unnamed_enumerators);
     auto name = without_namespace(t.cpp_name);
     std::ranges::replace_if(
         name, [](char c) { return !absl::ascii_isalnum(c); }, '_');
-    auto identity = encode(std::tuple(t.cpp_name, is_input && style_.ignores_unknown_fields,
-                                      is_struct && !is_input && style_.has_times_as_text));
+    auto identity =
+        encode(std::tuple(t.cpp_name, is_struct && is_input && style_.ignores_unknown_fields,
+                          is_struct && !is_input && style_.has_times_as_text));
     for (const auto& field : t.parts) append(identity, is_input ? field.initial : "");
+    if (is_input) append(identity, required_fields_in(t));
     return absl::StrCat(name, is_input ? "_input#" : "#",
                         absl::Hex(hash_of(identity), absl::kZeroPad16));
+  }
+
+  // At any depth, by the name of the struct and the position.
+  std::set<std::pair<std::string, size_t>> required_fields_in(const type& t) const {
+    std::set<std::pair<std::string, size_t>> found;
+    const auto reached = all_.of_type(static_cast<uint32_t>(&t - all_.types.data()));
+    for (const auto& inner : reached.types)
+      for (size_t i = 0; i < inner.parts.size(); ++i)
+        if (inner.parts[i].declared.is_required) found.emplace(inner.cpp_name, i);
+    return found;
   }
 
   bool is_closed() const { return role_ == role::message && !style_.ignores_unknown_fields; }
 
   // The bounds of 64 bits are left out, since many tools read them as doubles.
-  static json of_integer(const type& t) {
+  json of_integer(const type& t) const {
     json made{{"type", "integer"}};
     const integer_range range(t);
     made["format"] = range.max <= INT32_MAX ? "int32" : range.max <= INT64_MAX ? "int64" : "uint64";
     if (t.size < 64 || !range.is_signed) made["minimum"] = range.min;
     if (t.size < 64) made["maximum"] = range.max;
+    // A result may have any value that the program has stored.
+    const bool has_only_enumerators = role_ == role::message && t.unnamed_enumerators;
+    if (has_only_enumerators) made["enum"] = t.unnamed_enumerators.value();
     if (t.names.empty()) return made;
-    // An enum may have values whose names are unknown.
     json named{{"type", "string"}};
     for (const auto& [number, name] : t.names) named["enum"].push_back(name);
+    if (has_only_enumerators && made["enum"].empty()) return named;
     return {{"anyOf", json::array({std::move(named), std::move(made)})}};
   }
 
@@ -169,7 +186,8 @@ class json_describer {
 
   // OpenAPI 3.0 has no type for null, and `nullable` counts only beside a `type`.
   static json or_null(json of) {
-    if (of.contains("type")) return with(std::move(of), {{"nullable", true}});
+    if (of.contains("type") && !of.contains("enum"))
+      return with(std::move(of), {{"nullable", true}});
     const json only_null{{"type", "object"}, {"nullable", true}, {"enum", json::array({nullptr})}};
     return {{"anyOf", json::array({std::move(of), only_null})}};
   }

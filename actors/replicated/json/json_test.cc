@@ -12,11 +12,14 @@
 
 #include "actors/replicated/json/json_parser.h"
 #include "actors/replicated/types/describe.h"
+#include "actors/replicated/types/request_rules.h"
 
 namespace troupe::codec {
 namespace {
 
+using testing::ElementsAre;
 using testing::HasSubstr;
+using testing::Not;
 using testing::StartsWith;
 
 enum class colour : uint8_t { red, green };
@@ -270,6 +273,161 @@ TEST(json_test, an_error_names_the_field) {
   EXPECT_THAT(read_as<item>(R"({"count":1e999})"), HasSubstr("count: number overflow"));
   EXPECT_EQ(read_as<std::set<int>>("[1,2,1]"), "[2]: it is there twice");
   EXPECT_THAT(read_as<colour>(R"("blue")"), StartsWith("expected red, green, or"));
+}
+
+// The rules are applied to the parsed schema, as a member does with those of another program.
+template <class T>
+schema request_type(request_rules::use how = request_rules::use::write) {
+  const auto rules = request_rules::of(description_of<T>().with_cpp_names, 0, how);
+  return decode<request_rules>(encode(rules)).value().applied_to(type_of<T>());
+}
+
+template <class T>
+std::string error_of_write(const std::string& text) {
+  return std::string(from_json(request_type<T>(), text).status().message());
+}
+
+template <class T>
+struct box {
+  T value{};
+  friend auto inspect(auto& f, box& b) { return TROUPE_FIELDS(f, b.value); }
+};
+struct limits {
+  uint32_t daily = 0, monthly = 0;
+  friend auto inspect(auto& f, limits& l) { return TROUPE_FIELDS(f, l.daily, l.monthly); }
+};
+struct lenient_limits : limits {
+  static constexpr bool allows_missing_fields = true;
+};
+struct declared_limits : limits {
+  friend auto inspect(auto& f, declared_limits& l) {
+    optional_field(f, l.monthly);
+    return TROUPE_FIELDS(f, l.daily, l.monthly);
+  }
+};
+template <class T>
+struct lenient_box : box<T> {
+  static constexpr bool allows_missing_fields = true;
+};
+
+template <class... Ts>
+std::set<std::string> errors_without_value() {
+  return {error_of_write<box<Ts>>("{}")...};
+}
+
+TEST(json_test, a_write_needs_each_field_that_would_be_zero) {
+  EXPECT_THAT((errors_without_value<int64_t, bool, double, std::string, colour, seconds,
+                                    sys_seconds, std::array<int, 2>, std::pair<int, int>,
+                                    std::variant<int, item>, limits, google::protobuf::Field>()),
+              ElementsAre("value: it is required"));
+  EXPECT_EQ(error_of_write<limits>(R"({"daily":20})"), "monthly: it is required");
+  EXPECT_EQ(error_of_write<limits>(R"({"daily":0,"monthly":0})"), "");
+  EXPECT_THAT(error_of_write<limits>(R"({"daily":0,"monthly":null})"), StartsWith("monthly: "));
+  EXPECT_EQ(text_or_error(from_query(request_type<limits>(), {})), "daily: it is required");
+}
+
+TEST(json_test, a_write_may_lack_an_optional_a_container_and_a_field_with_an_initial_value) {
+  EXPECT_THAT((errors_without_value<std::optional<limits>, std::vector<limits>, std::map<int, int>,
+                                    std::monostate, item, basket, lenient_limits>()),
+              ElementsAre(""));
+  EXPECT_EQ(error_of_write<google::protobuf::Field>("{}"), "");
+}
+
+TEST(json_test, a_write_needs_its_fields_at_any_depth) {
+  EXPECT_EQ(error_of_write<box<limits>>(R"({"value":{"daily":1}})"),
+            "value.monthly: it is required");
+  EXPECT_EQ(error_of_write<std::optional<limits>>("{}"), "daily: it is required");
+  EXPECT_EQ(error_of_write<std::vector<limits>>("[{}]"), "[0].daily: it is required");
+  EXPECT_EQ((error_of_write<std::map<int, limits>>(R"({"7":{}})")), "7.daily: it is required");
+  EXPECT_EQ((error_of_write<std::map<int, int>>("[[7]]")), "[0][1]: it is required");
+  EXPECT_EQ((error_of_write<std::variant<int, limits>>(R"({"limits":{}})")),
+            "limits.daily: it is required");
+}
+
+TEST(json_test, a_write_needs_no_removed_field_and_takes_a_former_name) {
+  EXPECT_EQ(error_of_write<changed>(R"({"percent":1,"speed":"fast","payment":{"0":1}})"), "");
+}
+
+TEST(json_test, a_declaration_lets_fields_be_missing_and_changes_no_schema) {
+  EXPECT_EQ(error_of_write<declared_limits>(R"({"daily":1})"), "");
+  EXPECT_EQ(error_of_write<declared_limits>(R"({"monthly":1})"), "daily: it is required");
+  EXPECT_EQ(error_of_write<lenient_limits>("{}"), "");
+  EXPECT_EQ(error_of_write<lenient_box<std::vector<limits>>>(R"({"value":[{}]})"), "");
+  EXPECT_EQ(error_of_write<lenient_box<changed>>(R"({"value":{}})"),
+            "value.amount: it is required");
+  EXPECT_EQ(description_of<declared_limits>().schema, description_of<limits>().schema);
+  EXPECT_EQ(description_of<lenient_limits>().schema, description_of<limits>().schema);
+}
+
+TEST(json_test, a_read_and_an_import_may_lack_fields) {
+  EXPECT_EQ(text_or_error(from_json(request_type<limits>(request_rules::use::read), "{}")),
+            encode(limits()));
+  EXPECT_EQ(text_or_error(from_parsed_json(request_type<limits>(), nlohmann::json::object())),
+            encode(limits()));
+}
+
+enum class shipping { unknown = -1, standard = 1, express = 100, freight = 1023 };
+enum class grade : char { good = 'a' };
+enum class customer_id : uint64_t {};
+enum class rights : uint8_t { read = 1, write = 2 };
+[[maybe_unused]] rights operator|(rights a, rights b) {
+  return static_cast<rights>(static_cast<uint8_t>(a) | static_cast<uint8_t>(b));
+}
+enum class port : uint16_t { none = 0, raft = 7201 };
+bool takes_any_number(port /*any*/) { return true; }
+
+TEST(json_test, an_enum_takes_only_its_names) {
+  EXPECT_EQ(error_of_write<colour>(R"("green")"), "");
+  for (const auto* text : {"7", "1", R"("1")", "100", "-1", R"("blue")", "null"})
+    EXPECT_EQ(error_of_write<colour>(text), "expected one of red, green") << text;
+  EXPECT_EQ((error_of_write<std::map<colour, int>>(R"({"red":1,"7":1})")),
+            "7: expected one of red, green");
+  EXPECT_EQ(text_or_error(
+                from_query(request_type<box<colour>>(request_rules::use::read), {{"value", "7"}})),
+            "value: expected one of red, green");
+}
+
+TEST(json_test, an_enumerator_without_a_name_in_json_is_its_number) {
+  for (const auto* text : {R"("standard")", "-1", "100", R"("1023")"})
+    EXPECT_EQ(error_of_write<shipping>(text), "") << text;
+  for (const auto* text : {"1", "99", "-2", "5000"})
+    EXPECT_EQ(error_of_write<shipping>(text), "expected one of standard, -1, 100, 1023") << text;
+  EXPECT_EQ(error_of_write<grade>("98"), "expected one of 97");
+}
+
+TEST(json_test, flags_ids_declared_enums_and_imports_take_any_number) {
+  EXPECT_EQ(error_of_write<rights>("3"), "");
+  EXPECT_EQ(error_of_write<customer_id>("12"), "");
+  EXPECT_EQ(error_of_write<port>("7201"), "");
+  EXPECT_EQ(text_or_error(from_parsed_json(request_type<colour>(), 7)), encode(colour{7}));
+}
+
+TEST(json_test, an_enum_of_protobuf_takes_only_its_enumerators) {
+  using google::protobuf::Type;
+  const auto with_kind = [](const std::string& kind) {
+    return R"({"fields":[{"kind":)" + kind + "}]}";
+  };
+  for (const auto* kind : {R"("TYPE_BOOL")", "8"})
+    EXPECT_EQ(error_of_write<Type>(with_kind(kind)), "") << kind;
+  for (const auto* kind : {R"("TYPE_TYPO")", "99", "4294967304"})
+    EXPECT_EQ(text_or_error(
+                  from_json(type_of<Type>(), with_kind(kind), {.ignores_unknown_fields = true})),
+              "fields.kind: expected an enumerator of google.protobuf.Field.Kind")
+        << kind;
+  EXPECT_TRUE(from_parsed_json(type_of<Type>(), parse_json(with_kind("99")).value()).ok());
+}
+
+TEST(json_test, a_struct_has_another_schema_in_a_write_than_in_a_read) {
+  const auto schemas = [](request_rules::use how) {
+    const auto& described = description_of<box<box<std::vector<limits>>>>().with_cpp_names;
+    const auto message = request_rules::of(described, 0, how).applied_to(described);
+    return nlohmann::json::parse(json_schemas(message, "m", type_of<int>(), "r", {}));
+  };
+  const auto of_read = schemas(request_rules::use::read);
+  const auto of_write = schemas(request_rules::use::write);
+  EXPECT_THAT(of_write.dump(), HasSubstr(R"("required":["daily","monthly"])"));
+  EXPECT_THAT(of_read.dump(), Not(HasSubstr("required")));
+  EXPECT_NE(of_read["m"]["properties"]["value"], of_write["m"]["properties"]["value"]);
 }
 
 TEST(json_test, nothing_may_follow_the_value) {

@@ -1,5 +1,5 @@
-// What a program declares about its types beside their fields: former names, and removed or
-// required fields. tools/docs/reference/changing-types.md has examples.
+// What a program declares about its types beside their fields: former names, and removed, required
+// or optional fields. tools/docs/reference/changing-types.md has examples.
 #pragma once
 
 #include <concepts>
@@ -13,7 +13,7 @@
 
 namespace troupe {
 
-// These three are statements of an `inspect`, before the call that has the fields.
+// These four are statements of an `inspect`, before the call that has the fields.
 
 // Requests and imports may still use the name, and results have the field under both.
 void former_name(auto& f, const auto& field, [[maybe_unused]] std::string_view name) {
@@ -30,13 +30,26 @@ void removed_field(auto& f, const auto& field) {
     f.count_as_no_member(std::addressof(field));
 }
 
-// A request over HTTP must have the field.
+// A request over HTTP must have the field, even if it is a read or the initial value is not zero.
 void required_field(auto& f, const auto& field) {
   if constexpr (requires { f.declaration_of(nullptr); })
     f.declaration_of(std::addressof(field)).is_required = true;
 }
 
+// A write over HTTP may lack the field, which then has its initial value.
+void optional_field(auto& f, const auto& field) {
+  if constexpr (requires { f.declaration_of(nullptr); })
+    f.declaration_of(std::addressof(field)).is_optional = true;
+}
+
 namespace codec {
+
+// `static constexpr bool allows_missing_fields = true;` makes all fields of a struct optional, at
+// any depth, except the required ones.
+template <class T>
+concept allows_missing_fields = std::is_pointer_v<decltype(&T::allows_missing_fields)> && requires {
+  requires T::allows_missing_fields;
+};
 
 // The oldest name comes first: `static constexpr std::array former_names{"shop::basket"};`.
 // A member that is not static is the program's own.
@@ -63,6 +76,18 @@ std::map<std::string, int64_t> former_enumerators_of() {
     for (const auto& [name, value] : former_names(Enum()))
       found[name] = static_cast<int64_t>(value);
   return found;
+}
+
+// Whether a request over HTTP may have a number that is no enumerator. That holds for flags, which
+// have an operator |, and for an enum with a function `bool takes_any_number(speed)` beside it.
+template <class Enum>
+bool enum_takes_any_number() {
+  if constexpr (requires {
+                  { takes_any_number(Enum()) } -> std::same_as<bool>;
+                })
+    return takes_any_number(Enum());
+  else
+    return requires { operator|(Enum(), Enum()); };
 }
 
 }  // namespace codec

@@ -118,8 +118,7 @@ class describer : public object_style<describer, false> {
   template <class T>
   [[gnu::cold, gnu::noinline]] uint32_t add(const T& x) {
     if constexpr (std::is_enum_v<T>)
-      return name_values(add(std::underlying_type_t<T>()), typeid(T), enumerators_of<T>(),
-                         former_enumerators_of<T>());
+      return add_enum<T>();
     else if constexpr (std::same_as<T, bool>)
       return add_type(kind::boolean, 1);
     else if constexpr (number<T>)
@@ -134,6 +133,16 @@ class describer : public object_style<describer, false> {
       return add_protobuf(x);
     else
       return add_compound(x);
+  }
+
+  template <class T>
+  uint32_t add_enum() {
+    const auto index = name_values(add(std::underlying_type_t<T>()), typeid(T), enumerators_of<T>(),
+                                   former_enumerators_of<T>());
+    auto& added = schema_.types[index];
+    if (!enum_takes_any_number<T>())
+      added.unnamed_enumerators = unnamed_enumerators_of<T>(added.names);
+    return index;
   }
 
   template <class T>
@@ -154,6 +163,7 @@ class describer : public object_style<describer, false> {
     } else if constexpr (inspectable<T, describer>) {
       auto& shown = const_cast<T&>(x);  // NOLINT: as CAF's inspectors do
       begin_struct(std::addressof(x), sizeof x, &typeid(T));
+      if constexpr (allows_missing_fields<T>) schema_.types.back().allows_missing_fields = true;
       static_cast<void>(inspect(*this, shown));
       if (!check_inspect(shown)) note_mistake(typeid(T), mistakes::member_left_out::text);
       return end_struct();

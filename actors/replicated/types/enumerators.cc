@@ -24,6 +24,23 @@ enumerators enumerators_in(std::initializer_list<const char*> texts) {
   return found;
 }
 
+// The text has "(status)5" for each value that is no enumerator, in their order.
+std::optional<std::set<int64_t>> unnamed_enumerators_in(const char* text, int64_t first,
+                                                        int64_t last, const enumerators& named) {
+  std::set<int64_t> found;
+  std::string_view rest = text;
+  for (auto value = first; value <= last; ++value) {
+    if (named.contains(value)) continue;
+    const auto at = rest.find(absl::StrCat(")", value, value < last ? "," : ""));
+    if (at == std::string_view::npos)
+      found.insert(value);
+    else
+      rest.remove_prefix(at);
+  }
+  if (found.empty() && named.empty()) return std::nullopt;
+  return found;
+}
+
 std::string why_renumbered(const enumerators& written, const enumerators& wanted) {
   std::map<std::string_view, int64_t> values;
   for (const auto& [value, name] : wanted) values[name] = value;

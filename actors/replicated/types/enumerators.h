@@ -1,10 +1,14 @@
 // The names of an enum's values, by which two versions of the enum are compared.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <cstdint>
 #include <initializer_list>
+#include <limits>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -33,6 +37,32 @@ enumerators enumerators_of() {
     return probe(std::make_index_sequence<(std::same_as<number, bool> ? 2 : 64)>());
   } else {
     return {};
+  }
+}
+
+template <auto... Values>
+const char* text_with_enumerators() {
+  return __PRETTY_FUNCTION__;
+}
+// `text` is from text_with_enumerators, for the values from `first` to `last`. Returns the
+// enumerators that `named` lacks, or nothing if the enum has none at all.
+std::optional<std::set<int64_t>> unnamed_enumerators_in(const char* text, int64_t first,
+                                                        int64_t last, const enumerators& named);
+
+// Finds the values -128 to 1023. Naming them would change their JSON and the stored schemas.
+template <class Enum>
+std::optional<std::set<int64_t>> unnamed_enumerators_of(const enumerators& named) {
+  using number = std::underlying_type_t<Enum>;
+  if constexpr (requires { Enum{number()}; }) {
+    constexpr int first = std::is_signed_v<number> ? -128 : 0;
+    constexpr int last = std::min<uint64_t>(std::numeric_limits<number>::max(), 1023);
+    const auto probe = []<int... Steps>(std::integer_sequence<int, Steps...>) {
+      return text_with_enumerators<static_cast<Enum>(first + Steps)...>();
+    };
+    return unnamed_enumerators_in(probe(std::make_integer_sequence<int, last - first + 1>()), first,
+                                  last, named);
+  } else {
+    return std::nullopt;
   }
 }
 

@@ -9,7 +9,9 @@ namespace troupe {
 namespace {
 
 constexpr char retired_part[] = "retired", entities_part[] = "entities", reads_part[] = "reads",
-               public_part[] = "public";
+               public_part[] = "public", request_rules_part[] = "request rules";
+
+using rules_by_message = std::map<type_hash, codec::request_rules>;
 
 }  // namespace
 
@@ -38,12 +40,21 @@ std::string program_types::bytes() const {
 }
 
 void program_types::save_public_forms(format_appendix& into) const {
-  if (public_forms) into[public_part] = codec::encode(*public_forms);
+  if (!public_forms) return;
+  into[public_part] = codec::encode(*public_forms);
+  rules_by_message rules;
+  for (const auto& [id, form] : *public_forms)
+    if (form.rules != codec::request_rules()) rules[id] = form.rules;
+  if (!rules.empty()) into[request_rules_part] = codec::encode(rules);
 }
 
 void program_types::load_public_forms(const format_appendix& from) {
   if (from.contains(public_part))
     public_forms = codec::decode<std::map<type_hash, public_form>>(from.at(public_part));
+  if (!public_forms || !from.contains(request_rules_part)) return;
+  auto rules =
+      codec::decode<rules_by_message>(from.at(request_rules_part)).value_or(rules_by_message());
+  for (auto& [id, form] : *public_forms) form.rules = std::move(rules[id]);
 }
 
 program_types program_types::with(const format_appendix& more) const {

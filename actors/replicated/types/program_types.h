@@ -14,6 +14,7 @@
 #include "../../../proto/cluster_version.h"
 #include "conversion.h"
 #include "entries.h"
+#include "request_rules.h"
 
 namespace troupe {
 
@@ -39,6 +40,7 @@ inline constexpr char listing_suffix[] = "/troupe::list_entities";
 struct public_form {
   std::vector<std::string> type_names, message_names;  // as from names_of
   bool ignores_unknown_fields = false, has_times_as_text = false;
+  codec::request_rules rules = {};  // for the message's schema; in an own part of the appendix
 
   friend auto inspect(auto& f, public_form& p) {
     return f(p.type_names, p.message_names, p.ignores_unknown_fields, p.has_times_as_text);
@@ -64,7 +66,7 @@ struct program_types {
   // An appendix travels as a type with the id `own_message`, which no release looks for.
   program_types with(const format_appendix& more) const;
   std::optional<format_appendix> take_appendix();
-  // Snapshots have this part of the appendix too.
+  // Snapshots have these parts of the appendix too.
   void save_public_forms(format_appendix& into) const;
   void load_public_forms(const format_appendix& from);
 

@@ -56,10 +56,12 @@ std::optional<schema> schema::parse(std::string_view bytes) {
 
 std::string schema::bytes() const {
   auto packed = types;
+  const auto nothing_declared = encode(declaration());
   for (uint32_t i = 0; i < packed.size(); ++i) {
     auto& t = packed[i];
     for (auto& p : t.parts)
-      if (p.declared != declaration()) p.name += '\0' + encode(p.declared);
+      if (const auto declared = encode(p.declared); declared != nothing_declared)
+        p.name += '\0' + declared;
     const auto former_names = t.former_names.empty() ? "" : encode(t.former_names);
     if (!t.names.empty()) t.parts = {{.type = i, .name = former_names, .initial = encode(t.names)}};
     if (!t.message.empty()) t.parts = {{.type = i, .initial = encode(t.message)}};

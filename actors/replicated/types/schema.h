@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,7 +18,8 @@ struct declaration {
   std::vector<std::string> former_names = {};
   bool is_removed = false;  // the field only keeps its place in the bytes
   bool is_required = false;
-  bool is_dropped = false;  // no value of it is needed any more, so its type may lose any part
+  bool is_dropped = false;   // no value of it is needed any more, so its type may lose any part
+  bool is_optional = false;  // only for request_rules; the bytes do not have it
 
   bool operator==(const declaration&) const = default;
   friend auto inspect(auto& f, declaration& d) {
@@ -63,6 +65,10 @@ struct schema {
     protobuf_schema message = {};
     std::map<std::string, int64_t> former_names = {};  // of enumerators; in that part's `name`
     std::string cpp_name = {};  // of a struct or enum. The bytes do not have it.
+    // Nor do they have these two, which are for request_rules. The second has the numbers that a
+    // request may have beside `names`, or nothing if it may have any.
+    bool allows_missing_fields = false;
+    std::optional<std::set<int64_t>> unnamed_enumerators = {};
 
     friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }
   };

@@ -71,6 +71,7 @@ log_time timekeeper::read(const clock_reading& reading) {
 // Until the machine has said what is due after this batch, something may be due at any moment.
 log_time timekeeper::seal_at(log_time time) {
   if (due_ && due_ <= time) due_ = time.next();
+  sealed_ = time;
   return time;
 }
 

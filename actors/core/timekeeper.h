@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <optional>
+#include <string_view>
 
 #include "actors/core/clock_reading.h"
 #include "actors/core/leadership.h"
@@ -12,6 +13,10 @@
 #include "actors/core/versions.h"
 
 namespace troupe::core {
+
+// The entry of a blank batch that tells the time while the leader refuses writes for lack of space.
+// Older releases skip it like any other.
+inline constexpr std::string_view read_only_entry = "read-only";
 
 class timekeeper {
  public:
@@ -88,6 +93,8 @@ class timekeeper {
   log_time due() const { return due_; }
   // Whether the machine must be told the time before it answers anybody.
   bool is_due(instant now) const;
+  // Whether the last batch has a time at which that was due already.
+  bool has_told_due() const { return due_ <= sealed_; }
   // Nothing is due before this time.
   instant undue_until(instant now) const;
   // When to ask is_due again; empty if nothing is due.
@@ -104,7 +111,7 @@ class timekeeper {
   const bool machine_has_format_;
   std::optional<std::chrono::seconds> offset_;
   bool awaits_state_;
-  log_time due_;
+  log_time due_, sealed_;
   bool awaits_members_ = false;
   instant resumed_;
   bool is_untold_ = false;

@@ -59,10 +59,10 @@ void actor_machine::apply_idempotent(uint64_t window_ms, std::string_view payloa
   const auto request = codec::decode<idempotent_request>(payload).value_or(idempotent_request());
   const auto entry = parse_entry(request.entry);
   if (!entry) return;
-  auto& keys = library_.keys;
+  const auto& keys = library_.keys;
   const auto record = keys.record_of(request, "", window_ms, program_.types);
   if (auto answer = keys.answer_to(record, program_.types)) return decline(*std::move(answer));
-  if (handle_request(*entry)) keys.add(record, result_, agenda_.now());
+  if (handle_request(*entry)) keep_key(record, result_);
 }
 
 // Answers the current entry without calling a handler. The note in the feed keeps subscribers from
@@ -212,6 +212,10 @@ void actor_machine::set_time(log_time now) {
     if (!due) break;
     write_unlogged(*std::move(due), context_.at.next());
   }
+}
+
+log_time actor_machine::due() const {
+  return earlier_of(agenda_.due(), earlier_of(library_.keys.due(), library_.clock.due()));
 }
 
 // -- queries --------------------------------------------------------------------------------------

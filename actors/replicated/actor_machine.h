@@ -26,7 +26,7 @@ class actor_machine : public library_machine {
   version_range supported_versions() const override { return state_->versions(); }
   void migrate(machine_version to) override { state_->migrate(to); }
   void set_time(log_time now) override;
-  log_time due() const override { return earlier_of(agenda_.due(), library_.keys.due()); }
+  log_time due() const override;
 
  protected:
   std::string answer_own(const own_entry& entry) override;

@@ -55,7 +55,7 @@ struct idempotency_table::content {
   struct record_block {
     static constexpr size_t max_records = 1024, overhead = 128;
 
-    uint64_t expires = 0;
+    uint64_t expires = 0;  // a log time, less `postponed_ms`
     size_t count = 0;
     std::shared_ptr<std::string> bytes = std::make_shared<std::string>();
   };
@@ -105,6 +105,7 @@ struct idempotency_table::content {
   absl::btree_map<uint32_t, record_block> blocks;  // numbered in the order of their making
   // That differs from this order after the window was shortened.
   absl::btree_set<std::pair<uint64_t, uint32_t>> by_expiry;
+  uint64_t postponed_ms = 0;  // since the table was made or loaded
   size_t block_bytes = 0;
   absl::btree_set<place> index;  // a hash table would stall the machine whenever it grows
 };
@@ -154,7 +155,7 @@ void idempotency_table::add(const record& write, std::string_view result, log_ti
   auto& c = *content_;
   if (!write.new_schema.empty() && !c.is_last_layout(write.type, write.new_schema))
     c.layouts.emplace_back(write.type, write.new_schema);
-  const auto expires = ((now.value + write.window_ms) / 1000 + 1) * 1000;
+  const auto expires = ((now.value + write.window_ms) / 1000 + 1) * 1000 - c.postponed_ms;
   const auto* open = c.blocks.empty() ? nullptr : &c.blocks.rbegin()->second;
   if (open == nullptr || open->expires != expires ||
       open->count == content::record_block::max_records) {
@@ -172,13 +173,15 @@ void idempotency_table::add(const record& write, std::string_view result, log_ti
   c.index.insert({write.key.first, number, static_cast<uint32_t>(offset)});
 }
 
+void idempotency_table::postpone(uint64_t ms) { content_->postponed_ms += ms; }
+
 void idempotency_table::expire(log_time now) {
   constexpr size_t max_dropped = 4096;
   auto& c = *content_;
   const auto before = size();
   while (!c.blocks.empty() && before - size() < max_dropped) {
     const auto [expires, number] = *c.by_expiry.begin();
-    if (expires > now.value) return;
+    if (expires + c.postponed_ms > now.value) return;
     c.visit_places(number, [&](const content::place& at) { c.index.erase(at); });
     c.block_bytes -= c.blocks.at(number).bytes->size();
     c.blocks.erase(number);
@@ -189,13 +192,14 @@ void idempotency_table::expire(log_time now) {
 // The delay lets an idle group sleep between its expiries.
 log_time idempotency_table::due() const {
   constexpr uint64_t delay_ms = 60'000;
-  return log_time(content_->blocks.empty() ? 0 : content_->by_expiry.begin()->first + delay_ms);
+  if (content_->blocks.empty()) return {};
+  return log_time(content_->by_expiry.begin()->first + content_->postponed_ms + delay_ms);
 }
 
 section_content idempotency_table::save() const {
   block_directory directory{content_->layouts};
   for (const auto& [number, b] : content_->blocks)
-    directory.blocks.emplace_back(b.expires, b.bytes->size());
+    directory.blocks.emplace_back(b.expires + content_->postponed_ms, b.bytes->size());
   auto head = codec::encode(codec::encode(directory));
   const auto size = head.size() + content_->block_bytes;
   return {size, [head = std::move(head), rest = content_->blocks]() mutable {

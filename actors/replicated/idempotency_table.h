@@ -47,6 +47,8 @@ class idempotency_table {
   std::optional<std::string> answer_to(const record& write, const program_types& own) const;
   void add(const record& write, std::string_view result, log_time now);
 
+  // Keeps all keys for so much longer.
+  void postpone(uint64_t ms);
   // Drops a few expired blocks, so that no batch of the log waits long.
   void expire(log_time now);
   // When expire() must be called even without a write; 0 if it is empty.

@@ -48,6 +48,19 @@ TEST_F(idempotency_table_test, keys_last_their_window_and_then_free_all_memory_i
   EXPECT_EQ(table_.bytes(), 0U);
 }
 
+TEST_F(idempotency_table_test, a_postponement_moves_only_earlier_keys_and_is_in_the_snapshot) {
+  add(1, 0);
+  table_.postpone(70'500);
+  add(2, 72'000);
+  load(table_.save());
+  table_.expire(log_time(76'499));
+  EXPECT_TRUE(has(1));
+  table_.expire(log_time(77'999));
+  EXPECT_TRUE(!has(1) && has(2));
+  table_.expire(log_time(78'000));
+  EXPECT_FALSE(has(2));
+}
+
 TEST_F(idempotency_table_test, a_key_with_a_long_window_keeps_no_later_one) {
   auto lasting = record(1);
   lasting.window_ms = 1'000'000;

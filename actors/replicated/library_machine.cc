@@ -41,12 +41,28 @@ void library_machine::begin_new_cluster(log_index last) {
   context_.at = last;
   agenda_.begin_life(last.value);
   context_.founding = 0;
+  library_.clock.set_leader({});
+}
+
+void library_machine::set_leader(leader_id leader, bool is_read_only) {
+  library_.clock.set_leader(leader);
+  if (is_read_only) library_.clock.note_outage();
 }
 
 // Keys expire only when the time rises, so that a repeated call changes nothing.
+//
+// The replicas of an actor all look keys up, so they keep the old rule until the clock begins. In a
+// shard only the leader does. So its keys survive an outage that ends with an upgrade, too.
 void library_machine::set_time(log_time now) {
+  const auto outage_ms = library_.clock.advance(now);
+  if (library_.clock.has_begun() || program_.is_shard) library_.keys.postpone(outage_ms);
   if (now > agenda_.now()) library_.keys.expire(now);
   agenda_.set_time(now);
+}
+
+void library_machine::keep_key(const idempotency_table::record& write, std::string_view result) {
+  library_.keys.add(write, result, agenda_.now());
+  library_.clock.open_window(write.window_ms);
 }
 
 void library_machine::apply(log_index first, frames_view commands, frames& results) {
@@ -119,6 +135,7 @@ void library_machine::apply_decision(std::string_view payload) {
   };
   if (std::ranges::any_of(next->retired, is_newly_retired)) library_.retired_at = 0;
   if (next->bounds_callers) agenda_.callers().begin_forgetting(agenda_.now().value);
+  if (next->cluster >= cluster_version::served_time) library_.clock.begin();
   // This walks all that is pending, which most decisions do not need.
   if (const auto& last = library_.agreed;
       !last || last->cluster != next->cluster ||

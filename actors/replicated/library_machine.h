@@ -23,6 +23,7 @@ class library_machine : public machine, public wrapper_hooks {
   void begin_new_cluster(log_index last) override;
   void set_membership(const log_id& at, const core::membership& members) override;
   void skip(log_index last) override { context_.at = last; }
+  void set_leader(leader_id leader, bool is_read_only) override;
   void set_time(log_time now) override;
   // This is called before the queries of each read, so no envelope of an earlier read describes
   // them.
@@ -58,6 +59,8 @@ class library_machine : public machine, public wrapper_hooks {
   // Opens it as `command_envelope_`. Returns whether the calls or responses in it are to be
   // handled.
   bool apply_envelope(const own_entry& entry);
+  // Remembers the result of a write for the window of its idempotency key.
+  void keep_key(const idempotency_table::record& write, std::string_view result);
   void adopt(library_state loaded, log_index last);
   // Call it when a snapshot begins.
   void note_snapshot();

@@ -8,6 +8,7 @@
 #include "actors/replicated/actor_feed.h"
 #include "actors/replicated/effects/agenda.h"
 #include "actors/replicated/idempotency_table.h"
+#include "actors/replicated/served_clock.h"
 #include "actors/replicated/types/agreed_types.h"
 
 namespace troupe {
@@ -15,6 +16,7 @@ namespace troupe {
 struct library_state {
   agenda asked;
   idempotency_table keys = {};
+  served_clock clock = served_clock();
   // No result and no digest depends on the rest, so a snapshot may lack it.
   std::optional<agreed_types> agreed = {};
   uint64_t retired_at = 0;  // as in program_requirements

@@ -14,7 +14,8 @@ constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV
                            types_section = "TROUPET1", large_state_section = "TROUPEV2",
                            lives_section = "TROUPEL1", keys_section = "TROUPEI1";
 constexpr char agreed_part[] = "agreed", feed_part[] = "feed notes", agenda_part[] = "agenda",
-               pause_part[] = "pause of calls", versions_part[] = "agreed versions";
+               pause_part[] = "pause of calls", versions_part[] = "agreed versions",
+               clock_part[] = "served time";
 
 // The content of the types_section, which release 0.3.0 lacks. Release 0.4.0 lacks the appendix of
 // `program`.
@@ -90,6 +91,7 @@ source_ptr with_types(const library_state& library, const program_types& types, 
                        {feed_part, codec::encode(library.feed)}};
   if (const auto& agreed = library.agreed; agreed && agreed->cluster != cluster_version::none)
     more[versions_part] = codec::encode(std::tie(agreed->cluster, agreed->entity_versions));
+  if (library.clock.has_begun()) more[clock_part] = codec::encode(library.clock);
   agenda_layout::save_appendix(library.asked, more);
   types.save_public_forms(more);
   const snapshot_types section{types.with(more), omitted_fields,
@@ -122,6 +124,7 @@ absl::Status load_types(std::string_view bytes, content& into) {
     return absl::FailedPreconditionError("its calls and clients cannot be read");
   if (!load_part(more, agreed_part, std::tie(library.agreed, library.retired_at)) ||
       !load_part(more, feed_part, library.feed) ||
+      !load_part(more, clock_part, std::tie(library.clock)) ||
       (library.agreed &&
        !load_part(more, versions_part,
                   std::tie(library.agreed->cluster, library.agreed->entity_versions))))
@@ -162,6 +165,7 @@ absl::StatusOr<content> read(section_reader& from, const program_types& own) {
   TROUPE_TRY_LET(const auto asked, from.take(agenda_section));
   if (!asked || !agenda_layout::load_outputs_and_timers(found.library.asked, *asked))
     return absl::FailedPreconditionError("it is not of a replicated actor");
+  found.library.clock = served_clock(found.library.asked.now());
   TROUPE_TRY_LET(found.state, from.take(state_section));
   TROUPE_TRY_LET(const auto types, from.take(types_section));
   if (types) TROUPE_TRY(load_types(*types, found));

@@ -169,6 +169,7 @@ void outcome_maker::admit(handled_message& h, bool ignores_memory) {
   if (h.error) return;
   add_outcome(std::exchange(h.outcome, {}));
   add_rows(std::move(h.rows));
+  open_window(h.window_ms);
   for (const auto agenda_id : h.cancelled_tasks) cancel_task(agenda_id);
 }
 
@@ -210,6 +211,10 @@ void outcome_maker::add_set_aside_step(set_aside_step step) {
   constexpr size_t of_numbers = 16;
   entry_bytes_ += of_numbers + (step.next ? step.next->error.size() : 0);
   add_step(std::move(step));
+}
+
+void outcome_maker::open_window(uint64_t ms) {
+  if (ms != 0 && draft_.store().clock().has_begun()) add_step(window_step{ms});
 }
 
 void outcome_maker::skip_ids(uint64_t up_to) {
@@ -262,9 +267,12 @@ absl::Status outcome_maker::add_migrated(const entity_id& entity) {
 
 void outcome_maker::add_outcome(entity_outcome&& o) {
   TROUPE_CHECK(o.state.how <= state_change::kind::whole, "the draft gets whole states");
-  if (o.erases())
+  if (o.erases()) {
     for (const auto& [rows, owner] : draft_.store().row_owners())
       if (owner == o.entity.type) clear_rows(rows, o.entity);
+    if (const auto* type = draft_.program().find(o.entity.type))
+      open_window(type->feed_retention_ms);
+  }
   const bool is_whole = o.state.how == state_change::kind::whole;
   auto patch = is_whole ? patch_against(draft_.find(o.entity), o.state) : std::nullopt;
   draft_.add(o);

@@ -84,6 +84,8 @@ class outcome_maker {
   handled_message run_and_admit(const addressed_message& m, uint64_t fired);
   absl::Status encode(handled_message& h);
   void add_rows(row_changes&& rows);
+  // Has the shard watch for outages during a retention that begins now; 0: none does.
+  void open_window(uint64_t ms);
   void cancel_task(uint64_t agenda_id);
   absl::Status add_migrated(const entity_id& entity);
   int64_t growth_of_timers(const entity_outcome& o) const;

@@ -33,9 +33,16 @@ void shard_machine::apply(log_index first, frames_view commands, frames& results
   library_machine::apply(first, commands, results);
 }
 
+// A frozen shard serves no write, so its clock stands still and needs no batches.
 void shard_machine::set_time(log_time now) {
+  if (store_.content().is_frozen) library_.clock.note_outage();
   library_machine::set_time(now);
-  for (auto& [type, table] : store_.content().tables) table.changes().expire(now);
+  for (auto& [type, table] : store_.content().tables) table.changes().expire(library_.clock.now());
+}
+
+log_time shard_machine::due() const {
+  const auto work = earlier_of(evaluator_.due(), library_.keys.due());
+  return store_.content().is_frozen ? work : earlier_of(work, library_.clock.due());
 }
 
 void shard_machine::apply_request(const message_entry& /*entry*/) {
@@ -71,7 +78,7 @@ void shard_machine::apply_outcomes(std::string_view payload) {
       "each job is a task, or a call that is set aside");
   TROUPE_CHECK(content.index.pending.size() <= agenda_.timers().all().size(),
                "each timer of an entity is in the agenda");
-  if (entry.key) library_.keys.add(*entry.key, entry.result, agenda_.now());
+  if (entry.key) keep_key(*entry.key, entry.result);
   result_ = std::move(entry.result);
 }
 

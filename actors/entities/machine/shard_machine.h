@@ -14,7 +14,7 @@ class shard_machine final : public library_machine {
   // `memory` is that of the host's entities, and must outlive the machine.
   shard_machine(const shard_identity& identity, entity_memory& memory, const log_context& context)
       : library_machine(identity.program.description(), context),
-        store_(identity, agenda_, context_),
+        store_(identity, library_, context_),
         evaluator_(store_, library_, memory) {}
 
   // Replaces the whole state by that after the entry `last`.
@@ -25,7 +25,7 @@ class shard_machine final : public library_machine {
   void evaluate(moment now, frames_view commands, frames& replacements) override {
     evaluator_.evaluate(now, commands, replacements);
   }
-  log_time due() const override { return earlier_of(evaluator_.due(), library_.keys.due()); }
+  log_time due() const override;
   void set_time(log_time now) override;
   void set_clock(log_time now) override;
   void begin_new_cluster(log_index last) override;

@@ -216,11 +216,18 @@ struct purge_step {
   friend auto inspect(auto& f, purge_step& s) { return f(s.type, s.from, s.before); }
 };
 
+// Needs cluster version 7. As served_clock::open_window.
+struct window_step {
+  uint64_t ms = 0;
+  friend auto inspect(auto& f, window_step& s) { return f(s.ms); }
+};
+
 // The payload of shard_request::outcomes, which replaces one command.
 struct outcome_entry {
-  using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step,
-                            task_step, skipped_ids, freeze_step, set_aside_step, attempt_step,
-                            late_response_step, earlier_task_step, row_step, purge_step>;
+  using step =
+      std::variant<entity_outcome, handled_calls, finished_calls, migration_step, task_step,
+                   skipped_ids, freeze_step, set_aside_step, attempt_step, late_response_step,
+                   earlier_task_step, row_step, purge_step, window_step>;
 
   // An entry is valid only after those that were evaluated with it and before it. The numbers show
   // whether one of them was left out, as when its session has just been evicted.

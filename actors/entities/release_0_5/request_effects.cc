@@ -80,7 +80,7 @@ void request_effects::cancel_timer(const entity_id& owner, uint64_t id) {
 }
 
 void request_effects::erase(const entity_id& entity) {
-  table_of(entity.type).erase(entity.key, asked_.now());
+  table_of(entity.type).erase(entity.key, served_time(asked_.now().value));
   for (;;) {
     const auto first = index_.pending.lower_bound({entity, 0});
     if (first == index_.pending.end() || first->first.first != entity) return;

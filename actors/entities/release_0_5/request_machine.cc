@@ -13,7 +13,7 @@ constexpr char requires_outcomes[] = "requires cluster version 5";
 
 request_machine::request_machine(const shard_identity& identity, const log_context& context)
     : actor_machine(std::make_unique<request_state>(identity.program)),
-      store_(identity, agenda_, context_) {
+      store_(identity, library_, context_) {
   context_ = context;
   requests_.attach(store_);
 }

@@ -55,7 +55,7 @@ void change_index::scan_stored(
     if (!visit(next->first, next->second)) return;
 }
 
-void change_index::add_erased(const std::string& key, log_time now) {
+void change_index::add_erased(const std::string& key, served_time now) {
   if (!has_begun() && erased_.empty()) {
     forgotten_up_to_ = take_number();
     return;
@@ -65,7 +65,7 @@ void change_index::add_erased(const std::string& key, log_time now) {
   expire(now);
 }
 
-void change_index::expire(log_time now) {
+void change_index::expire(served_time now) {
   for (int left = 256; left > 0 && !erased_.empty(); --left) {
     const auto& [number, oldest] = *erased_.begin();
     if (oldest.first + retention_ms_ > now.value && erased_bytes_ <= max_erasure_bytes) return;

@@ -11,7 +11,7 @@
 #include "absl/container/btree_map.h"
 #include "actors/cow_map.h"
 #include "actors/entities/store/record_store.h"
-#include "proto/ids.h"
+#include "actors/replicated/served_clock.h"
 
 namespace troupe::entity_detail {
 
@@ -28,16 +28,16 @@ class change_index {
   // The number 0 is that of a state which was never logged, and is ignored.
   void add_stored(uint64_t number, const std::string& key);
   void remove_stored(uint64_t number, const std::string& key);
-  void add_erased(const std::string& key, log_time now);
+  void add_erased(const std::string& key, served_time now);
   // Forgets a few erasures that are past their retention.
-  void expire(log_time now);
+  void expire(served_time now);
 
   uint64_t last() const { return last_; }
   uint64_t forgotten_up_to() const { return forgotten_up_to_; }
   // Visits the keys whose last change has a later number, while `visit` returns true.
   void scan_stored(uint64_t after,
                    absl::FunctionRef<bool(uint64_t number, const std::string& key)> visit) const;
-  // By their numbers. Each has its time and its key.
+  // By their numbers. Each has its served time and its key.
   const auto& erased() const { return erased_; }
   size_t stored_bytes() const { return stored_bytes_; }
   size_t erased_bytes() const { return erased_bytes_; }

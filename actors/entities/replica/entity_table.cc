@@ -52,7 +52,7 @@ void entity_table::put(const std::string& key, std::string_view state) {
   if (const auto old = states_->exchange(key, std::move(value)); !old.empty()) count(key, old, -1);
 }
 
-void entity_table::erase(const std::string& key, log_time now) {
+void entity_table::erase(const std::string& key, served_time now) {
   const auto found = states_->find(key);
   if (!found) return;
   count(key, found->bytes, -1);

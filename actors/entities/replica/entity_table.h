@@ -47,7 +47,7 @@ class entity_table {
   std::string first_key_from(std::string key) const;
   // The state must be in the newest layout.
   void put(const std::string& key, std::string_view state);
-  void erase(const std::string& key, log_time now);
+  void erase(const std::string& key, served_time now);
   // The feed does not learn of these.
   void erase_range(const key_range& range);
   const run_counts& runs() const { return runs_; }  // if it is of a workflow

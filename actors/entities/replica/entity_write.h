@@ -61,6 +61,7 @@ struct handled_message {
   cause failed_by = cause::handler;
   bool lacks_memory = false;  // the handler's error is std::bad_alloc
   row_changes rows = {};
+  uint64_t window_ms = 0;  // as in outcome_maker::open_window
 };
 
 // No error if the state or row is within the limits.
@@ -111,6 +112,7 @@ class entity_write {
   const entity_id& self() const { return message_.to; }
   const std::string& sender() const { return message_.from.key; }
   type_hash sender_type() const { return message_.from.type; }
+  const shard_draft& shard() const { return shard_; }
   const shard_program& program() const;
   caf::error check_task() const { return limits_.check_task(); }
   log_time now() const;
@@ -136,6 +138,7 @@ class entity_write {
   bool cancel(uint64_t id);
   size_t cancel_tasks();
   void erase() { erases_ = true; }
+  void open_window(uint64_t ms) { made_.window_ms = ms; }
 
   // -- after the handler --
 

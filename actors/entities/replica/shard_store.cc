@@ -195,7 +195,7 @@ void shard_store::change_state(const entity_id& entity, const state_change& chan
 void shard_store::change_record(entity_table& table, const std::string& key,
                                 const state_change& change) {
   using kind = state_change::kind;
-  if (change.how == kind::erased) return table.erase(key, asked().now());
+  if (change.how == kind::erased) return table.erase(key, clock_.now());
   if (change.how == kind::whole) return table.put(key, change.bytes);
   const auto before = table.find(key);
   const auto after = before ? apply_patch(before->bytes, change) : std::nullopt;

@@ -15,6 +15,7 @@
 #include "actors/entities/replica/set_aside_table.h"
 #include "actors/entities/replica/task_table.h"
 #include "actors/replicated/library_state.h"
+#include "actors/replicated/served_clock.h"
 #include "actors/replicated/waiting/change_ring.h"
 
 namespace troupe::entity_detail {
@@ -54,14 +55,19 @@ struct shard_identity {
 
 class shard_store {
  public:
-  // `asked` and `context` are those of the machine that owns the store.
-  shard_store(const shard_identity& identity, agenda& asked, const log_context& context)
-      : identity_(identity), asked_(asked), context_(context), content_(identity.make_store()) {}
+  // `library` and `context` are those of the machine that owns the store.
+  shard_store(const shard_identity& identity, library_state& library, const log_context& context)
+      : identity_(identity),
+        asked_(library.asked),
+        clock_(library.clock),
+        context_(context),
+        content_(identity.make_store()) {}
 
   const shard_identity& identity() const { return identity_; }
   const shard_program& program() const { return program_; }
   const std::string& group() const { return identity_.group; }
   const agenda& asked() const { return asked_; }
+  const served_clock& clock() const { return clock_; }
   entity_metrics& metrics() const { return identity_.metrics; }
   uint64_t founding() const { return context_.founding; }
   shard_content& content() { return content_; }
@@ -115,6 +121,7 @@ class shard_store {
   }
   void apply(const row_step& step);
   void apply(const purge_step& step);
+  void apply(window_step step) { clock_.open_window(step.ms); }
   void apply(skipped_ids ids) { asked_.skip_ids(ids.up_to); }
   void apply(freeze_step step) { content_.is_frozen = step.is_on; }
 
@@ -139,6 +146,7 @@ class shard_store {
   const shard_identity identity_;
   const shard_program& program_ = identity_.program;
   agenda& asked_;
+  served_clock& clock_;
   const log_context& context_;
   shard_content content_;
   // The rest is derived.

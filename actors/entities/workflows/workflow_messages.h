@@ -1,6 +1,7 @@
 // The messages that every workflow takes, and the exceptions that its function may get.
 #pragma once
 
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -61,8 +62,12 @@ struct workflow_timer {
   static constexpr std::string_view log_name = "troupe::wake";
   purpose what = purpose::step;
   uint64_t id = 0;
+  // For `erase`, from cluster version 7 on: the served time at which the retention ends.
+  std::optional<uint64_t> kept_until = {};
 
-  friend auto inspect(auto& f, workflow_timer& m) { return TROUPE_FIELDS(f, m.what, m.id); }
+  friend auto inspect(auto& f, workflow_timer& m) {
+    return TROUPE_FIELDS(f, m.what, m.id, m.kept_until);
+  }
 };
 
 }  // namespace entity_detail

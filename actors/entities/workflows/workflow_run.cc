@@ -1,13 +1,16 @@
 #include "actors/entities/workflows/workflow_run.h"
 
 #include <algorithm>
+#include <chrono>
 #include <new>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
 #include "actors/entities/replica/agenda_index.h"
+#include "actors/entities/replica/shard_draft.h"
 #include "actors/protocol/messages/http_error.h"
+#include "actors/replicated/served_clock.h"
 #include "actors/runtime/compat/errors.h"
 
 namespace troupe::entity_detail {
@@ -137,7 +140,7 @@ caf::error workflow_run::on_child_ended(const run_ended& m) {
 
 caf::error workflow_run::on_timer(const workflow_timer& m) {
   using purpose = workflow_timer::purpose;
-  if (m.what == purpose::erase) write_.erase();
+  if (m.what == purpose::erase) erase_unless_retained(m);
   if (m.what == purpose::erase || !journal_.is_under_way()) return {};
   if (auto* step = m.what == purpose::step ? open_step(m.id) : nullptr) {
     step->timed_out = ++journal_.last_event;
@@ -238,7 +241,9 @@ void workflow_run::end(std::optional<failure> why) {
     journal_.error = why->text.empty() ? "an error" : why->text.substr(0, max_error_bytes);
     journal_.http_status = static_cast<uint16_t>(why->http_status);
   }
-  set_timer(write_, workflow_timer::purpose::erase, typed_.retention());
+  const auto retention_ms = typed_.retention().ms;
+  write_.open_window(retention_ms);
+  keep_result_for(retention_ms);
   tell_parents();
 }
 
@@ -254,6 +259,41 @@ void workflow_run::tell_parents() {
                   journal_.error.empty() ? typed_.result() : run_ended{.error = journal_.error});
     write_.add_call(parent, std::move(entry), /*is_readable=*/true);
   }
+}
+
+// -- the retention --------------------------------------------------------------------------------
+//
+// Timers follow log time, and the retention served time. So after an outage the timer comes too
+// early, and is set again for the rest.
+
+void workflow_run::keep_result_for(uint64_t ms) {
+  workflow_timer erase{workflow_timer::purpose::erase, write_.next_id()};
+  if (const auto& clock = write_.shard().store().clock(); clock.has_begun())
+    erase.kept_until = clock.at(write_.now()).value + ms;
+  write_.add_timer(timer_delay::of(std::chrono::milliseconds(ms)),
+                   entry_of_timer(write_.program(), write_.self(), erase), /*is_readable=*/true);
+}
+
+// A timer from before the clock began was set while served time was log time. If it is far overdue,
+// there may have been an outage that no clock has measured, so the retention begins anew.
+uint64_t workflow_run::retention_left(const workflow_timer& erase) const {
+  constexpr uint64_t far_overdue_ms = 60'000;
+  const auto& store = write_.shard().store();
+  const uint64_t whole = typed_.retention().ms, now = store.clock().at(write_.now()).value;
+  const auto left_until = [&](uint64_t end) { return std::min(std::max(end, now) - now, whole); };
+  if (erase.kept_until) return left_until(*erase.kept_until);
+  const auto& pending = store.content().index.pending;
+  const auto timer = pending.find({write_.self(), erase.id});
+  if (timer == pending.end()) return 0;  // an import has given it another id
+  const uint64_t due = store.asked().timers().all().at(timer->second).first;
+  return write_.now().value > due + far_overdue_ms ? whole : left_until(due);
+}
+
+void workflow_run::erase_unless_retained(const workflow_timer& erase) {
+  if (const auto left = retention_left(erase); left != 0)
+    keep_result_for(left);
+  else
+    write_.erase();
 }
 
 }  // namespace troupe::entity_detail

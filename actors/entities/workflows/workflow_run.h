@@ -73,6 +73,9 @@ class workflow_run {
   void cancel_timers();
   void restart(const replay& pass);
   void end(std::optional<failure> why);
+  void keep_result_for(uint64_t ms);
+  uint64_t retention_left(const workflow_timer& erase) const;
+  void erase_unless_retained(const workflow_timer& erase);
   void tell_parents();
 
   journal& journal_;

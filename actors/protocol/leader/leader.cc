@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "actors/core/timekeeper.h"
 #include "actors/protocol/leader/write_spans.h"
 #include "actors/protocol/messages/membership_codec.h"
 #include "caf/send.hpp"
@@ -322,7 +323,7 @@ log_id leader::write_membership(const core::membership& next) {
 void leader::tell_time() {
   if (why_no_entry() != raft_errc::none) return clock_.watch_due();
   if (gathering_.empty())
-    write_entry(batch_kind::blank, {});
+    write_entry(batch_kind::blank, space_.is_short() ? core::read_only_entry : std::string_view());
   else
     seal(batch_kind::commands);
   clock_.on_told();
@@ -333,6 +334,9 @@ void leader::tell_time() {
 void leader::tell_time_if_due() {
   if (!clock_.is_due()) return clock_.watch_due();
   if (evaluator_.has_due_work()) {
+    // An evaluation would not tell the machine that writes are refused, and a full disk allows
+    // none.
+    if (space_.is_short() && !clock_.has_told_due()) tell_time();
     evaluator_.run_due_work();
     clock_.watch_due();
   } else if (ask_to_send()) {

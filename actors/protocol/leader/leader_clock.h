@@ -50,6 +50,7 @@ class leader_clock : leader_part {
   // These are as in core::timekeeper.
   bool is_right() const { return time_.is_right(); }
   bool is_due() const { return time_.is_due(now()); }
+  bool has_told_due() const { return time_.has_told_due(); }
   log_time due() const { return time_.due(); }
   instant undue_until(instant at) const { return time_.undue_until(at); }
   const core::clock_jumps& known_jumps() const { return time_.known_jumps(); }

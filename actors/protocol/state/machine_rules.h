@@ -1,14 +1,17 @@
-// What a machine gets as it goes through snapshots and log: its version, and the commands.
+// What a machine gets as it goes through snapshots and log: its version, the time, and the
+// commands.
 #pragma once
 
 #include <algorithm>
 #include <mutex>
 #include <string>
 
+#include "actors/core/timekeeper.h"
 #include "actors/machine.h"
 #include "actors/node_config.h"
 #include "actors/protocol/recorder/machine_activity.h"
 #include "actors/protocol/recorder/result_hasher.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "proto/batch.h"
 #include "proto/trace.h"
 
@@ -20,7 +23,11 @@ class machine_rules {
  public:
   // Both outlive this object.
   machine_rules(machine& of, const node_config& config)
-      : machine_(&of), config_(&config), supported_(of.supported_versions()), results_(of) {}
+      : machine_(&of),
+        hooks_(&hooks_of(of)),
+        config_(&config),
+        supported_(of.supported_versions()),
+        results_(of) {}
 
   machine_version version() const { return version_; }
   // False in a new log, until it has switched to the oldest version of the machine.
@@ -48,6 +55,12 @@ class machine_rules {
   }
   // Tells the machine its version again.
   void remind() { set(version_); }
+  // Precondition: the batch has a time.
+  void tell_time(const batch& b) {
+    hooks_->set_leader(
+        b.leader(), b.kind() == batch_kind::blank && *b.entries().begin() == core::read_only_entry);
+    machine_->set_time(b.time());
+  }
   // Called for each batch before it is applied. Switches if the batch says so.
   void follow(const batch& b, bool held) {
     has_state_ |= b.kind() == batch_kind::commands;
@@ -106,6 +119,7 @@ class machine_rules {
   }
 
   machine* machine_;
+  wrapper_hooks* hooks_;
   const node_config* config_;
   version_range supported_;
   result_hasher results_;

@@ -36,7 +36,7 @@ class state_in_file final : public snapshot_source {
 // Nobody waits for the results, so few are kept at a time.
 absl::Status replay_batch(const batch& b, log_index applied, machine& to, machine_rules& rules) {
   constexpr uint32_t most_results = 256;
-  if (b.time() && b.first_index() > applied) to.set_time(b.time());
+  if (b.time() && b.first_index() > applied) rules.tell_time(b);
   rules.follow(b, b.last_index() <= stored_by(to));
   if (b.kind() != batch_kind::commands) {
     to.skip(b.last_index());

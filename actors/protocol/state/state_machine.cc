@@ -250,7 +250,7 @@ bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
   // A machine that stopped in the middle of a batch was told the time before.
   if (b.time() && b.first_index() > held_) {
     clock_.note(b.time(), self_->clock().now());
-    if (!guarded([&] { options_.hosted->set_time(b.time()); })) return false;
+    if (!guarded([&] { rules_.tell_time(b); })) return false;
   }
   if (!guarded([&] { rules_.follow(b, b.last_index() <= stored_); })) return false;
   if (b.kind() == batch_kind::commands) return apply_and_count(b, claims);

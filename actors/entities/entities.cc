@@ -8,6 +8,7 @@
 #include "actors/entities/handle/key_router.h"
 #include "actors/entities/hosted_shard.h"
 #include "actors/entities/machine/entity_store_option.h"
+#include "actors/entities/start_check.h"
 #include "actors/entities/tasks/task_courier.h"
 #include "actors/entities/tasks/task_runner.h"
 #include "actors/hosts/host_vitals.h"
@@ -15,6 +16,7 @@
 #include "actors/operations/service/startup.h"
 #include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/connect.h"
+#include "actors/replicated/types/initial_values.h"
 #include "actors/runtime/compat/system.h"
 #include "actors/tasks.h"
 #include "caf/send.hpp"
@@ -88,6 +90,8 @@ group_kind kind_of(const actor_description& shard) {
   kind.monitor = shared;
   kind.configure = [&shard, shared](const member_options& options) {
     TROUPE_TRY(untyped::check_description(shard));
+    if (const auto computed = computed_initial_values(shard); !computed.empty())
+      return absl::FailedPreconditionError(computed.front());
     return shared->store.apply(options, shared->program.shard_count(), shared->memory);
   };
   kind.make_machine = [&shard, shared](const std::string& group) {
@@ -145,19 +149,30 @@ absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_op
   const auto has_shards = std::make_shared<std::atomic<bool>>(false);
   managed.pages.why_unready = [has_shards,
                                of_program = managed.pages.why_unready]() -> std::string {
-    if (!*has_shards) return "the shards are being created";
+    if (!*has_shards) return "the shards are being created or checked";
     return of_program ? of_program() : "";
   };
-  TROUPE_TRY_LET(auto host, start_group_host(system, managed, {kind_of(what)}));
+  auto kind = kind_of(what);
+  const auto api = std::make_shared<std::weak_ptr<api_port>>();
+  kind.add_to_api = [api, add = kind.add_to_api](const group_host& of, const std::string& name,
+                                                 api_port& port) {
+    port.set_held(true);  // until the program is checked
+    *api = port.weak_from_this();
+    return add(of, name, port);
+  };
+  TROUPE_TRY_LET(auto host, start_group_host(system, managed, {kind}));
   absl::Status made;
   while (absl::IsUnavailable(made = create_shards(host, what, shards))) {
+    TROUPE_TRY(check_own_replicas(host, what));
     const auto why = absl::StrCat("the shards wait for the other hosts: ", made.message());
     TROUPE_EVENT(warn) << why;
     service::startup::report_waiting(why);
   }
+  TROUPE_TRY(made.ok() ? check_against_shards(host, what) : check_own_replicas(host, what));
   // Another host's refusal, or a failure of this one, may be gone at the next start.
   if (absl::IsFailedPrecondition(made)) return absl::AbortedError(made.message());
   TROUPE_TRY(made);
+  if (const auto port = api->lock()) port->set_held(false);
   *has_shards = true;
   return host;
 }

@@ -10,7 +10,6 @@
 #include "actors/replicated/sessions/snapshot_section.h"
 #include "actors/replicated/snapshot_layout.h"
 #include "actors/replicated/types/renames.h"
-#include "proto/trace.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -181,8 +180,8 @@ absl::Status adopt_library(library_state& library, const program_types& written,
   const auto& own = program.types;
   if (own.is_other_than(written)) return with_advice(own.can_read(written), written, own);
   if (library.agreed) TROUPE_TRY(check_program(program, *library.agreed));
-  for (const auto& finding : undeclared_renames(written, own)) TROUPE_EVENT(warn) << finding;
-  library.loaded_from = written.bytes();
+  const bool has_release = library.agreed && !library.agreed->release.empty();
+  library.set_predecessor(has_release ? library.agreed->release : written.bytes(), own);
   library.feed.adopt({all_types_of(written, translator::part::message), own});
   TROUPE_TRY(library.asked.adopt(written, own));
   if (library.agreed) library.asked.follow(*library.agreed, own);

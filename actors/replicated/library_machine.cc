@@ -11,10 +11,27 @@
 #include "actors/replicated/actor_snapshot.h"
 #include "actors/replicated/typed_state.h"
 #include "actors/replicated/types/own_request.h"
-#include "actors/replicated/types/renames.h"
-#include "proto/trace.h"
 
 namespace troupe {
+namespace {
+
+// The description of the program that has made a decision. Before cluster_version::initial_states
+// only the types that it has changed are known to be of that program, since neither a rename nor a
+// new initial value caused a decision.
+std::string release_behind(const agreed_types& next, const library_state& before,
+                           const program_types& own) {
+  if (!next.release.empty()) return next.release;
+  if (!before.agreed) return next.types.bytes();
+  auto known = program_types::parse(before.predecessor).value_or(own);
+  const auto& last = before.agreed->types;
+  if (next.types.state != last.state) known.state = next.types.state;
+  for (const auto& [id, type] : next.types.messages)
+    if (const auto was = type_in(last, id); was.schema != type.schema || was.result != type.result)
+      known.messages[id] = type;
+  return known.bytes();
+}
+
+}  // namespace
 
 std::string library_machine::refusal(const std::string& why, bool ends_with_rollout) {
   return error_result(ends_with_rollout ? rollout_error(why) : make_error(raft_errc::invalid, why));
@@ -126,10 +143,7 @@ void library_machine::apply_decision(std::string_view payload) {
     throw unfit_program(
         absl::StrCat("this program cannot read the cluster's agreed types, as of entry ",
                      context_.at.value, ": ", fit.message()));
-  // A later decision may have the names of a release long ago, since a rename causes none.
-  if (!library_.agreed)
-    for (const auto& finding : undeclared_renames(next->types, program_.types))
-      TROUPE_EVENT(warn) << finding;
+  library_.set_predecessor(release_behind(*next, library_, program_.types), program_.types);
   const auto is_newly_retired = [this](const auto& type) {
     return !library_.agreed || !library_.agreed->retired.contains(type.first);
   };
@@ -238,7 +252,7 @@ std::string library_machine::answer_own(const own_entry& entry) {
   if (entry.is<own_request::waiting_calls>())
     return result_with(agenda_.calls().backlogs(agenda_.now().value));
   if (entry.is<own_request::description>())
-    return entry.payload == own_request::of_snapshot ? result_with(library_.loaded_from)
+    return entry.payload == own_request::of_snapshot ? result_with(library_.predecessor)
                                                      : program_.types.bytes();
   if (entry.is<own_request::last_decision>())
     return library_.agreed ? library_.agreed->command() : std::string(1, value_follows);
@@ -254,7 +268,9 @@ std::string library_machine::answer_own(const own_entry& entry) {
 program_requirements library_machine::requirements() {
   const auto pending = agenda_.pending();
   note_retirement(&pending);
-  return {library_.agreed, program_.types, pending, library_.retired_at};
+  program_requirements needs{library_.agreed, program_.types, pending, library_.retired_at};
+  if (library_.agreed) needs.release = library_.agreed->release;
+  return needs;
 }
 
 call_batches library_machine::pending_calls(const wanted_calls& asked) {

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <utility>
 
 #include "actors/machine.h"
 #include "actors/replicated/actor_feed.h"
@@ -14,6 +16,10 @@
 namespace troupe {
 
 struct library_state {
+  void set_predecessor(std::string description, const program_types& own) {
+    predecessor = description != own.bytes() ? std::move(description) : "";
+  }
+
   agenda asked;
   idempotency_table keys = {};
   served_clock clock = served_clock();
@@ -21,9 +27,9 @@ struct library_state {
   std::optional<agreed_types> agreed = {};
   uint64_t retired_at = 0;  // as in program_requirements
   feed_notes feed = {};
-  // The description of the program that has made the snapshot, if this state is from one. It is not
-  // saved.
-  std::string loaded_from = {};
+  // The description of the program that has run on this state last, as far as the snapshot and the
+  // log show it. Empty if it is this program. It is not saved.
+  std::string predecessor = {};
 };
 
 // What the node tells a machine beside its commands.

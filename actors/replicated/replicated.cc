@@ -1,6 +1,7 @@
 #include "actors/replicated.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <set>
 #include <stdexcept>
@@ -11,6 +12,7 @@
 #include "actors/hosts/client/known_servers.h"
 #include "actors/hosts/start/program_check.h"
 #include "actors/operations/service/run.h"
+#include "actors/operations/service/startup.h"
 #include "actors/protocol/edge/exit_failure.h"
 #include "actors/protocol/edge/exits.h"
 #include "actors/replicated/actor_machine.h"
@@ -85,6 +87,20 @@ front::options front_options_at(const raft& node, duration timeout) {
           .partner = caf::actor_cast<caf::actor>(node.server())};
 }
 
+// A node passes requests on in its program's types, which it judges at the end of its replay.
+absl::Status await_replay(const raft& node) {
+  const service::startup starting;
+  const auto is_over = [end = node.metrics().committed](const metrics& m) {
+    const bool has_state = m.state_lost.empty() && m.machine.halted.empty();
+    // A refused node exits by itself, when it has told the leader why.
+    return !m.is_program_refused && (m.applied >= end || !has_state);
+  };
+  while (node.wait(is_over, std::chrono::seconds(5)).get() == waited::timed_out)
+    service::startup::report_waiting("the node is loading its data");
+  const auto m = node.metrics();
+  return m.is_program_refused ? absl::FailedPreconditionError(m.machine.halted) : absl::OkStatus();
+}
+
 absl::Status serve_api(raft node, const actor_description& what, duration timeout, api_port& port) {
   api_target only{{what, front_options_at(node, timeout)}};
   TROUPE_TRY(
@@ -101,7 +117,8 @@ absl::StatusOr<raft> start_member_with_api(caf::actor_system& system, const acto
   options.pages = api_port::with_readiness(port, options.pages);
   options.api = {};  // start_member refuses it, since it knows no types
   TROUPE_TRY_LET(auto node, start_member(system, options, std::move(m)));
-  auto served = port ? serve_api(node, what, options.request_timeout, *port) : absl::OkStatus();
+  auto served = await_replay(node);
+  if (served.ok() && port) served = serve_api(node, what, options.request_timeout, *port);
   if (served.ok()) return node;
   node.shutdown(service::shutdown_timeout);
   return served;

@@ -15,7 +15,7 @@ constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV
                            lives_section = "TROUPEL1", keys_section = "TROUPEI1";
 constexpr char agreed_part[] = "agreed", feed_part[] = "feed notes", agenda_part[] = "agenda",
                pause_part[] = "pause of calls", versions_part[] = "agreed versions",
-               clock_part[] = "served time";
+               clock_part[] = "served time", release_part[] = "release";
 
 // The content of the types_section, which release 0.3.0 lacks. Release 0.4.0 lacks the appendix of
 // `program`.
@@ -92,6 +92,8 @@ source_ptr with_types(const library_state& library, const program_types& types, 
   if (const auto& agreed = library.agreed; agreed && agreed->cluster != cluster_version::none)
     more[versions_part] = codec::encode(std::tie(agreed->cluster, agreed->entity_versions));
   if (library.clock.has_begun()) more[clock_part] = codec::encode(library.clock);
+  if (library.agreed && !library.agreed->release.empty())
+    more[release_part] = library.agreed->release;
   agenda_layout::save_appendix(library.asked, more);
   types.save_public_forms(more);
   const snapshot_types section{types.with(more), omitted_fields,
@@ -129,6 +131,8 @@ absl::Status load_types(std::string_view bytes, content& into) {
        !load_part(more, versions_part,
                   std::tie(library.agreed->cluster, library.agreed->entity_versions))))
     return absl::FailedPreconditionError("its appendix cannot be read");
+  if (library.agreed && more.contains(release_part))
+    library.agreed->release = more.at(release_part);
   return absl::OkStatus();
 }
 

@@ -207,6 +207,7 @@ void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) 
       {"widened", run_entities<widened::purchase>},
       {"extended", run_entities<extended::purchase>},
       {"first_actor", run_actor<first::order>},
+      {"careless_actor", run_actor<careless_order>},
       {"widened_actor", run_actor<widened::purchase>}};
   const char* chosen = std::getenv("AS");  // NOLINT(concurrency-mt-unsafe): no thread sets one
   releases.at(chosen != nullptr ? chosen : "first")(system);

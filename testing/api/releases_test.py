@@ -1,5 +1,6 @@
 """A service goes through the releases of orders.cc, host by host."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -139,7 +140,18 @@ class ReleasesTest(unittest.TestCase):
         self.assertEqual(self.await_status(200, old, f'/order/{key}/add', {'cents': 1}),
                          LARGE['cents'] + 1)
 
-    def test_the_check_refuses_an_undeclared_name_and_a_start_only_warns(self):
+    def assert_refused(self, host, release, advice):
+        """The host answers no request, and exits. It then has its former program again."""
+        first, host.command[1] = host.command[1], f'AS={release}'
+        host.start()
+        while host.process.poll() is None:
+            with contextlib.suppress(ConnectionError):
+                self.assertEqual(host.call('/order/ann/view')[0], 503)
+        self.assertEqual(host.end(), 2)
+        self.assertIn(advice, host.log().splitlines()[-1])
+        host.command[1] = first
+
+    def test_the_check_and_the_start_refuse_an_undeclared_name(self):
         host, = start(self, 'first', 1)
         self.await_status(200, host, '/order/ann/rebate', {'percent': 30})
         backup = nodes.make_dir() + '/backup'
@@ -149,9 +161,35 @@ class ReleasesTest(unittest.TestCase):
             code, said = check('careless', against)
             self.assertEqual((code, said.count(advice)), (1, 1), said)
             self.assertEqual(check('shortened', against)[0], 0)
-        restart(host, 'careless')
-        self.await_status(200, host, '/order/ann/view')
-        self.assertEqual(host.log().count(advice), 1)
+        for stop in host.kill, host.end:  # only the second leaves a snapshot
+            stop()
+            self.assert_refused(host, 'careless', advice)
+            host.start().await_api()
+            self.assertEqual(self.await_status(200, host, '/order/ann/view')['percent'], 30)
+
+    def test_a_refused_host_passes_no_request_on_while_the_others_serve(self):
+        for kind, path in ('', '/order/ann/'), ('_actor', '/order/'):
+            three = start(self, 'first' + kind, 3)
+            self.await_status(200, three[0], path + 'rebate', {'percent': 30})
+            nodes.await_until('health', lambda h=three[0]: ctl(h, 'health').returncode == 0, 120)
+            three[2].end()
+            self.assert_refused(three[2], 'careless' + kind, '`credit` has the place')
+            self.await_status(200, three[0], path + 'add', {'cents': 1})
+            three[2].start().await_api()
+            self.assertEqual(self.await_status(200, three[2], path + 'view'),
+                             {'cents': 1, 'percent': 30})
+            for host in three:
+                host.kill()
+
+    def test_a_host_with_an_empty_directory_is_refused_too(self):
+        first, = start(self, 'first', 1)
+        self.await_status(200, first, '/order/ann/rebate', {'percent': 30})
+        port = nodes.free_ports()
+        new = hosts.Host(self, 'first', 1, port, f'--troupe.address=127.0.0.1:{port}',
+                         f'--troupe.join=127.0.0.1:{first.raft_port}', program=PROGRAM)
+        self.assert_refused(new, 'careless', '`credit` has the place')
+        new.start().await_api()
+        self.assertEqual(self.await_status(200, new, '/order/ann/view')['percent'], 30)
 
     def test_an_export_of_the_first_release_is_imported_by_the_last(self):
         (old,), (new,) = start(self, 'first', 1), start(self, 'widened', 1)

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
+#include "actors/replicated/types/initial_values.h"
 
 namespace troupe::entity_detail {
 
@@ -24,6 +25,9 @@ shard_program& shard_program::make(size_t shard_count, const described_type& sta
 void shard_program::add_type(entity_type type) {
   type.schema = schema_of_entity(description_.types.state, type.name);
   type.parsed = codec::schema::parse(type.schema);
+  type.has_variable_initial_state =
+      type.parsed && has_variable_initial_value(*type.parsed, type.parsed->root());
+  if (type.is_workflow) description_.workflows.insert(type.name);
   versions_.oldest = std::max(versions_.oldest, type.versions.oldest);
   versions_.newest = std::max(versions_.newest, type.versions.newest);
   if (type.collection)

@@ -296,7 +296,7 @@ void entity_write::finish(std::string state) {
   const bool needs_no_storage = !state_ && state == type.new_state() &&
                                 made_.rows.records.empty() &&
                                 std::ranges::none_of(outcome.effects, &entity_effect::is_timer);
-  if (needs_no_storage) return;
+  if (needs_no_storage && !type.has_variable_initial_state) return;
   outcome.state = {state_change::kind::whole, std::move(state)};
   made_.fail(cause::limit, check_state(type, outcome.state.bytes));
 }

@@ -22,6 +22,7 @@
 #include "actors/hosts/start/check_findings.h"
 #include "actors/hosts/start/member_replay.h"
 #include "actors/operations/join/member_list.h"
+#include "actors/protocol/state/program_fit.h"
 #include "storage/env/posix_env.h"
 #include "storage/try.h"
 
@@ -54,6 +55,7 @@ absl::Status check_backup(const std::string& file, machine& program, check_findi
       return absl::FailedPreconditionError(loaded.message());
     if (const auto format = program.format()) {
       found.add(format->review_release({format->description_in_snapshot(program)}));
+      found.add({conflicts_in_state(*format, program)});
       found.add(format->review_state(program));
     }
     return absl::OkStatus();
@@ -231,6 +233,7 @@ class running_cluster {
         continue;
       const auto replica = make();
       TROUPE_TRY(replay_member(data, *replica, config));
+      found.add({conflicts_in_state(*program.format(), *replica)});
       found.add(program.format()->review_state(*replica));
       replayed[own->snapshot] = data.results;
     }

@@ -36,6 +36,8 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   }
   // The port closes when `root` exits. `hook` is that of its node or host.
   absl::Status serve(const caf::actor& root, shutdown_hook& hook);
+  // While it is held, the port answers as it does before serve(). Any thread may call it.
+  void set_held(bool is_held) { is_held_ = is_held; }
 
  private:
   absl::Status read_credentials(caf::actor_system& system, const member_options& options);
@@ -57,7 +59,7 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   api_refuser refuse_ = [](const auto&, http::reply refusal, const http::responder& respond) {
     respond(std::move(refusal));
   };
-  std::atomic<bool> serves_ = false;
+  std::atomic<bool> serves_ = false, is_held_ = false;
 
   std::string own_name_;
   std::shared_ptr<token_file> tokens_;            // may be null

@@ -14,6 +14,7 @@
 #include "actors/operations/service/run.h"
 #include "actors/operations/service/startup.h"
 #include "actors/operations/start/common_steps.h"
+#include "actors/protocol/state/program_fit.h"
 #include "actors/runtime/compat/options.h"
 #include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
@@ -113,9 +114,12 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   if (!format) return j;
   j.query = format->requirements_query();
   j.objection = [format](const status& s, std::string_view answer) {
-    if (const auto fit = format->assess_requirements(answer)) return fit->obstacle;
     const auto& theirs = s.machine.description;
-    return theirs.empty() ? "" : format->why_unreadable(theirs);
+    const auto fit = format->assess_requirements(answer);
+    if (!fit) return theirs.empty() ? "" : format->why_unreadable(theirs);
+    if (!fit->obstacle.empty()) return fit->obstacle;
+    const auto conflicts = conflicts_with(*format, {theirs, /*is_running=*/true});
+    return conflicts.empty() ? "" : refusal_for(conflicts);
   };
   return j;
 }
@@ -284,10 +288,16 @@ void run_until_stopped(const raft& node, const service_hooks& hooks) {
     if (m.failure == raft_errc::none) return std::string();
     return m.failure_text.empty() ? std::string(to_string(m.failure)) : m.failure_text;
   };
-  service::run(
-      {caf::actor_cast<caf::actor>(node.server()), answers, failure,
-       [&] { return raft(node).shutdown(service::shutdown_timeout); }, node.config().stop_delay},
-      hooks);
+  const auto shut_down = [&] {
+    const bool has_closed = raft(node).shutdown(service::shutdown_timeout);
+    // No restart of the same program can help.
+    if (const auto m = node.metrics(); m.is_program_refused)
+      exit_without_start(absl::FailedPreconditionError(m.machine.halted));
+    return has_closed;
+  };
+  service::run({caf::actor_cast<caf::actor>(node.server()), answers, failure, shut_down,
+                node.config().stop_delay},
+               hooks);
 }
 
 }  // namespace troupe

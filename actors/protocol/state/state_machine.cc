@@ -5,6 +5,7 @@
 #include "actors/command_format.h"
 #include "actors/protocol/messages/membership_codec.h"
 #include "actors/protocol/messages/tell.h"
+#include "actors/protocol/state/program_fit.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
 #include "proto/trace.h"
@@ -49,7 +50,7 @@ state_machine::state_machine(handle::pointer self, options o)
           self, options_.node, *options_.hosted,
           [this] {
             return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy() &&
-                   !results_.is_replaying();
+                   !results_.is_replaying() && applied_ >= judged_from_;
           },
           [this] { results_.mark_snapshot(snapshots_.newest()); }) {
   const auto unfinished = activity_.take_interrupted(options_.node->id);
@@ -111,10 +112,12 @@ void state_machine::report() {
 }
 
 void state_machine::advance() {
+  check_program();
   while (usable()) {
     auto next = waiting_.take_next(applied_, committed_);
     if (!next) break;
     apply_one(*std::move(next));
+    check_program();
   }
   publish();
   serve_visits();
@@ -386,6 +389,25 @@ void state_machine::exit_with(raft_errc code, const std::string& why) {
   self_->quit(make_error(code));
 }
 
+// The data that the node has at its start is judged before any new entry is applied. A conflict in
+// later entries may be one with a release long ago, so it counts only if it is still there when the
+// node has caught up with the cluster.
+void state_machine::check_program() {
+  const auto& format = options_.node->format;
+  if (!format || !usable() || applied_ < judged_from_) return;
+  std::vector<std::string> conflicts;
+  const bool is_judged = guarded([&] {
+    auto predecessor = format->description_in_snapshot(*options_.hosted);
+    if (predecessor == fitting_predecessor_) return;
+    conflicts = conflicts_in_state(*format, *options_.hosted);
+    fitting_predecessor_ = conflicts.empty() ? std::optional(std::move(predecessor)) : std::nullopt;
+  });
+  const bool may_defer = std::exchange(may_defer_verdict_, conflicts.empty());
+  if (!is_judged || conflicts.empty()) return;
+  if (may_defer) judged_from_ = options_.node->board->read(&metrics::cluster_committed);
+  if (applied_ >= judged_from_) refuse_program(refusal_for(conflicts));
+}
+
 // The node stays until the leader has had time to ask for its description, so that the cluster's
 // health can say why it is gone.
 void state_machine::refuse_program(const std::string& why) {
@@ -406,7 +428,8 @@ caf::result<done> state_machine::on_visit(const visit& m) {
 
 // After a restart, a visit does not see less than before it. One that is dropped gets `busy`.
 void state_machine::serve_visits() {
-  const bool replays = state_ != state::missing && applied_ < options_.beginning.committed;
+  const bool replays =
+      state_ != state::missing && applied_ < std::max(options_.beginning.committed, judged_from_);
   if (visits_.empty() || replays) return;
   for (const auto& [m, to] : std::exchange(visits_, {})) {
     if (!usable() || applied_ < version_known_from()) continue;
@@ -420,7 +443,7 @@ void state_machine::serve_visits() {
 void state_machine::on_query(query& m) {
   if (state_ == state::missing || !queries_.has_space_for(m)) return refuse(m, raft_errc::busy);
   // After a restart, a stale read does not see less than before it.
-  m.index = std::max({m.index, version_known_from(), options_.beginning.committed});
+  m.index = std::max({m.index, version_known_from(), options_.beginning.committed, judged_from_});
   queries_.add(std::move(m));
   watch_expiry();
   want_answers();
@@ -436,7 +459,8 @@ caf::result<outcome> state_machine::on_standing_query(standing_query& m) {
 
 // After a restart, they do not see less than before it.
 void state_machine::serve_standing_queries() {
-  if (standing_.empty() || applied_ < std::max(version_known_from(), options_.beginning.committed))
+  if (standing_.empty() ||
+      applied_ < std::max({version_known_from(), options_.beginning.committed, judged_from_}))
     return;
   const machine_activity::scope working(activity_, machine_work::read, applied_);
   std::erase_if(standing_, [this](const auto& waiting) {

@@ -21,7 +21,8 @@
 //
 // An exception of the machine ends the node. The command is in the log, so every node will apply
 // it, and nobody knows what the machine left half done. After `unfit_program` the node first halts
-// for a moment, and so it does when a replay gives other results than before (../recorder).
+// for a moment, and so it does when a replay gives other results than before (../recorder), or when
+// the program's types do not fit the state (program_fit.h).
 #pragma once
 
 #include <atomic>
@@ -104,6 +105,7 @@ class state_machine {
   bool guarded(Call call, uint32_t wanted = 0, const frames& results = {});
   void fail(const std::string& why);
   void exit_with(raft_errc code, const std::string& why);
+  void check_program();
   void refuse_program(const std::string& why);
   caf::result<done> on_visit(const visit& m);
   void serve_visits();
@@ -155,6 +157,10 @@ class state_machine {
   std::optional<activity_watch> watch_;
   std::vector<core::suspect> recalled_;  // from the last process, for the server
   replay_check results_;
+  // The program's types are judged from this entry on. Until then, the state is not used.
+  log_index judged_from_ = options_.node->format ? options_.beginning.committed : log_index();
+  std::optional<std::string> fitting_predecessor_;  // the last program that it was judged to fit
+  bool may_defer_verdict_ = !judged_from_;
   log_index results_after_, results_up_to_;  // for the next machine_news
   alarm results_news_;
   core::log_clock clock_;

@@ -91,11 +91,13 @@ class state_machine_fixture : public virtual_raft_test {
           as_actor<log_store>,
           log_store::options{disk_, *find_beginning(*disk_, store_.get()), board_, byte_count(0)});
     state_machine::options o;
-    o.node = share({.config = {.compaction = policy},
-                    .board = board_,
-                    .store = log,
-                    .sink = sink_,
-                    .facts = facts_});
+    node_context node{.config = {.compaction = policy},
+                      .board = board_,
+                      .store = log,
+                      .sink = sink_,
+                      .facts = facts_};
+    node.format = format_;
+    o.node = share(std::move(node));
     o.hosted = hosted_;
     o.beginning = beginning_;
     if (load_first) o.beginning.newest = store_->newest_meta();
@@ -182,6 +184,7 @@ class state_machine_fixture : public virtual_raft_test {
   std::shared_ptr<shared_facts> facts_ = std::make_shared<shared_facts>();
   std::shared_ptr<letters> hosted_ = std::make_shared<letters>();
   std::shared_ptr<storage::memory_storage> disk_;
+  std::shared_ptr<const command_format> format_;
   log_beginning beginning_;
   std::vector<std::string> states_;
   snapshot_sink_actor sink_;

@@ -1,9 +1,11 @@
 #include "actors/replicated/agreement/release_review.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/json/json.h"
+#include "actors/replicated/types/initial_values.h"
 #include "actors/replicated/types/renames.h"
 
 namespace troupe {
@@ -127,6 +129,8 @@ review review_of(const actor_description& program, const command_format::predece
   const auto other = program_types::parse(before.description);
   if (!other) return {};
   review made{undeclared_renames(*other, own)};
+  for (auto& finding : changed_initial_values(other->state, program))
+    made.refusals.push_back(std::move(finding));
   review_public_messages(*other, own, made);
   review_protobuf_names(*other, own, made);
   review_retired_entities(*other, own, made);

@@ -1,4 +1,4 @@
-// What --troupe.check-against says about a release beyond whether it can read the data.
+// What a start and --troupe.check-against say about a release beyond whether it can read the data.
 #pragma once
 
 #include "actors/command_format.h"

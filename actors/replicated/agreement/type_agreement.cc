@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/replicated/types/initial_values.h"
+#include "actors/replicated/types/renames.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -25,6 +27,19 @@ absl::Status check_reconcilable(const program_types& own, const program_types& o
   return other.check_covers_state(own.state);
 }
 
+// Why a member that can read the leader's types would give them another meaning; empty if it would
+// not. That member exits when the log has the leader's program, so it must not become a voter.
+std::string other_meaning_at(const program_types& other, const actor_description& own) {
+  if (const auto renames = undeclared_renames(own.types, other); !renames.empty())
+    return renames.front();
+  if (const auto values = changed_initial_values(other.state, own); !values.empty())
+    return values.front();
+  for (const auto& [id, is_read] : own.types.is_read)
+    if (other.is_read.contains(id) && other.is_read.at(id) != is_read)
+      return type_in(own.types, id).name + ": its handler differs in `const`";
+  return "";
+}
+
 }  // namespace
 
 type_agreement::type_agreement(const actor_description& own, const command_format::readers& members)
@@ -44,10 +59,13 @@ type_agreement::type_agreement(const actor_description& own, const command_forma
     }
     const auto fit =
         agreed_ ? check_covers(*types, *agreed_) : check_reconcilable(own.types, *types);
-    if (fit.ok())
+    auto why = fit.ok() ? "" : absl::StrCat("its program cannot read ", fit.message());
+    if (why.empty() && cluster_ >= cluster_version::initial_states)
+      why = other_meaning_at(*types, own);
+    if (why.empty())
       others_.push_back({id, *std::move(types)});
     else
-      refused_[id] = absl::StrCat("its program cannot read ", fit.message());
+      refused_[id] = std::move(why);
   }
 }
 
@@ -226,6 +244,10 @@ bool type_agreement::catch_up() {
   if (!has_outcomes) return has_changed;
   has_changed |= retire_entities(has_all);
   has_changed |= std::exchange(agreed_->cluster, cluster_) != cluster_;
+  if (cluster_ >= cluster_version::initial_states) {
+    const auto release = own_->types.bytes();
+    has_changed |= std::exchange(agreed_->release, release) != release;
+  }
   return raise_entity_versions() || has_changed;
 }
 

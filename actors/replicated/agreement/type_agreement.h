@@ -41,7 +41,8 @@ class type_agreement {
 
   // Makes the decisions that wait for no message: the first one, that for a new machine version,
   // and retirements. All but a shard's first decision need the descriptions of all members. It also
-  // records the cluster version and the versions of entities. Returns whether agreed() has changed.
+  // records the cluster version, the versions of entities and the leader's program. Returns whether
+  // agreed() has changed.
   bool catch_up();
   // Replaces a type by what all members can read, if that `suffices`.
   using test = std::function<absl::Status(const message_type&)>;

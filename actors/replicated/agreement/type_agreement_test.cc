@@ -1,6 +1,7 @@
 // The agreed types, with a leader's filter and bare machines.
 #include "actors/replicated/agreement/type_agreement.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "absl/strings/match.h"
@@ -28,6 +29,14 @@ struct with_note {
   std::string note = {};
 
   friend auto inspect(auto& f, with_note& m) { return TROUPE_FIELDS(f, m.cents, m.note); }
+};
+struct in_euros {
+  static constexpr std::string_view log_name = "deposit";
+  int64_t cents = 0;
+
+  friend auto inspect(auto& f, in_euros& m) {
+    return f.object(m).fields(f.field("euros", m.cents));
+  }
 };
 inline int64_t next_serial() {
   static int64_t last = 0;
@@ -75,6 +84,8 @@ struct bank_without_reminders {
 
 namespace troupe {
 namespace {
+
+using testing::HasSubstr;
 
 class type_agreement_test : public testing::Test {
  protected:
@@ -163,6 +174,16 @@ TEST_F(type_agreement_test, a_member_that_cannot_read_the_agreed_types_is_refuse
   EXPECT_EQ(send(agreeing::with_fee<0>{5, 1}), "9");
 }
 
+TEST_F(type_agreement_test, a_member_with_an_undeclared_name_is_refused_by_the_leader_too) {
+  run({machine_of<first>(), machine_of<second>()});
+  send(agreeing::deposit{5});
+  stranger_ = machine_of<agreeing::bank<agreeing::in_euros>>();
+  auto members = readers();
+  members.cluster = cluster_version::initial_states;
+  EXPECT_THAT(members_[0]->format()->review_members(members).refused,
+              testing::ElementsAre(testing::Pair(node_id(9), HasSubstr("`euros` has the place"))));
+}
+
 TEST_F(type_agreement_test, callers_are_bounded_once_the_cluster_and_each_member_have_the_version) {
   run({machine_of<first>(), machine_of<first>()});
   send(agreeing::deposit{5});
@@ -219,15 +240,15 @@ TEST_F(type_agreement_test, a_new_field_needs_a_constant_initial_value_that_neve
   run({machine_of<first>()});
   send(agreeing::deposit{5});
   const std::string why = "deposit: field 2 (fee) is new, and has no constant initial value";
-  EXPECT_TRUE(refusal_of(machine_of<agreeing::bank<agreeing::with_serial>>()).ends_with(why));
+  EXPECT_THAT(refusal_of(machine_of<agreeing::bank<agreeing::with_serial>>()), HasSubstr(why));
   run({machine_of<second>(), machine_of<agreeing::bank<agreeing::with_fee<1>>>()});
   EXPECT_EQ(
       members_[0]->format()->review_members(readers()).conflict,
       "node 2 may come to another state: deposit: field 2 (fee) has another initial value there");
   run({machine_of<second>()});
   send(agreeing::with_fee<0>{5, 1});
-  EXPECT_TRUE(refusal_of(machine_of<agreeing::bank<agreeing::with_fee<1>>>())
-                  .ends_with("field 2 (fee) has another initial value than before"));
+  EXPECT_THAT(refusal_of(machine_of<agreeing::bank<agreeing::with_fee<1>>>()),
+              HasSubstr("field 2 (fee) has another initial value than before"));
 }
 
 TEST_F(type_agreement_test,

@@ -26,7 +26,9 @@ absl::Status check_same_initial_values(const std::string& oldest, const std::str
                                        const message_type& own) {
   const auto field = conversion::other_initial_value(oldest, before, own.schema);
   if (field.empty()) return absl::OkStatus();
-  return field_error(own, field, " has another initial value than before");
+  return field_error(
+      own, field,
+      " has another initial value than before, and older data lacks the field. Keep the value");
 }
 
 // For the same reason a field that the program appends must not begin with a random number or the
@@ -37,7 +39,9 @@ absl::Status check_new_fields_are_constant(const message_type& agreed, const mes
   if (!has_changed) return absl::OkStatus();
   const auto field = conversion::other_initial_value(agreed.schema, own.schema, again().schema);
   if (field.empty()) return absl::OkStatus();
-  return field_error(own, field, " is new, and has no constant initial value");
+  return field_error(
+      own, field,
+      " is new, and has no constant initial value. Set it in a handler or in `migrate`");
 }
 
 // A timer, output, call or notice that waits in the state must still be delivered. So the program
@@ -59,12 +63,25 @@ absl::Status check_pending_type(const actor_description& program, const program_
 absl::Status check_can_load_state(const actor_description& program, const program_types& running) {
   const auto& own = program.types;
   if (own.state.empty() || running.state.empty()) return absl::OkStatus();
-  TROUPE_TRY(conversion::between(running.state, own.state, own.state_name).status());
-  // If the state computes an initial value, it differs between any two descriptions. Comparing
-  // those would refuse even the program that the cluster runs already.
-  const bool computes_initial_values = own.state != program.describe_again.at(own_message)().schema;
-  if (computes_initial_values) return absl::OkStatus();
-  return check_same_initial_values("", running.state, type_in(own, own_message));
+  return conversion::between(running.state, own.state, own.state_name).status();
+}
+
+// A field that `earlier` has beyond the agreed types is not logged while it has its initial value.
+absl::Status check_unlogged_fields(const program_types& program, const agreed_types& agreed,
+                                   const program_types& earlier) {
+  const auto check = [&](type_hash id) {
+    const auto logged = type_in(agreed.types, id).schema;
+    if (logged.empty()) return absl::OkStatus();
+    return check_same_initial_values(logged, type_in(earlier, id).schema, type_in(program, id));
+  };
+  for (const auto& [id, type] : agreed.types.messages) TROUPE_TRY(check(id));
+  return check(own_message);
+}
+
+// Types that `program` lacks cannot be pending at a member that runs it.
+bool has_retired_type(const program_types& program, const agreed_types& agreed) {
+  return std::ranges::any_of(agreed.retired,
+                             [&](const auto& type) { return program.find(type.first) != nullptr; });
 }
 
 }  // namespace
@@ -83,6 +100,10 @@ std::optional<agreed_types> agreed_types::in(std::string_view command) {
 
 std::optional<agreed_types> agreed_types::in_payload(std::string_view payload) {
   agreed_types found;
+  if (auto parts = std::tie(found, found.cluster, found.entity_versions, found.release);
+      codec::reader(payload).get_all(parts))
+    return found;
+  found = {};
   auto parts = std::tie(found, found.cluster, found.entity_versions);
   if (codec::reader(payload).get_all(parts)) return found;
   return codec::decode<agreed_types>(payload);
@@ -91,6 +112,9 @@ std::optional<agreed_types> agreed_types::in_payload(std::string_view payload) {
 // A member that does not know decisions may skip one that has only types, since it changes no
 // result. One that bounds the callers changes the state, so such a member must exit at it.
 std::string agreed_types::command() const {
+  if (!release.empty())
+    return bytes_of({own_request::decision{},
+                     codec::encode(std::tie(*this, cluster, entity_versions, release)), cluster});
   if (cluster != cluster_version::none)
     return bytes_of({own_request::decision{},
                      codec::encode(std::tie(*this, cluster, entity_versions)), cluster});
@@ -159,9 +183,12 @@ absl::Status check_requirements(const actor_description& program,
   TROUPE_TRY(check_pending(program, needs.pending, needs.running));
   TROUPE_TRY(check_entity_versions(own, needs.entities));
   const bool drops_a_type = needs.agreed && needs.agreed->retires_unknown_type(own);
-  const bool is_retired_type_pending = needs.retired_at == 0;
-  if (drops_a_type && is_retired_type_pending)
+  if (drops_a_type && needs.retired_at == 0 && has_retired_type(needs.running, *needs.agreed))
     return absl::FailedPreconditionError("no type can be dropped while a retired one is pending");
+  if (needs.agreed) {
+    const auto last = program_types::parse(needs.release).value_or(needs.running);
+    TROUPE_TRY(check_unlogged_fields(own, *needs.agreed, last));
+  }
   return check_can_load_state(program, needs.running);
 }
 

@@ -35,6 +35,9 @@ struct agreed_types {
   // of `cluster` from this decision on.
   cluster_version cluster = cluster_version::none;
   std::map<std::string, uint64_t> entity_versions = {};  // by the name of the type
+  // From cluster_version::initial_states on: the description of the leader's program. It has the
+  // present names and initial values, also of fields that `types` lacks so far.
+  std::string release = {};
 
   friend auto inspect(auto& f, agreed_types& a) {
     return f(a.types, a.version, a.retired, a.first_schemas, a.bounds_callers);
@@ -59,11 +62,13 @@ struct program_requirements {
   uint64_t retired_at = 0;
   // Of a shard that logs outcomes: from the oldest stored state of each type to its agreed version.
   entity_version_ranges entities = {};
+  std::string release = {};  // as in agreed_types
 
-  // Release 0.5.0 cannot read an answer that has the last field.
+  // Release 0.5.0 cannot read an answer that has `entities`, nor 0.7.0 one that has `release`.
   friend auto inspect(auto& f, program_requirements& r) {
-    if (std::is_same_v<decltype(f), codec::reader&> || !r.entities.empty())
-      return f(r.agreed, r.running, r.pending, r.retired_at, r.entities);
+    if (std::is_same_v<decltype(f), codec::reader&> || !r.release.empty())
+      return f(r.agreed, r.running, r.pending, r.retired_at, r.entities, r.release);
+    if (!r.entities.empty()) return f(r.agreed, r.running, r.pending, r.retired_at, r.entities);
     return f(r.agreed, r.running, r.pending, r.retired_at);
   }
 };

@@ -347,8 +347,16 @@ absl::Status conversion::check_covers(std::string_view written, std::string_view
   return check_demand(demand::all_values, written, wanted, name);
 }
 
-// Initial values are compared as bytes, and only where both types encode them alike. Otherwise
-// equal values of a struct or of a widened number would be reported as different.
+// A widened number or a grown struct has other bytes for the same value, so one is converted. Types
+// that cannot be converted are refused for that reason, and count as equal here.
+bool conversion::has_same_initial_value(const schema& one, const schema::part& of_one,
+                                        const schema& other, const schema::part& of_other) {
+  const auto from = one.of_type(of_one.type), to = other.of_type(of_other.type);
+  if (!comparison(from, to, purpose::logged).compare(0, 0, 0)) return true;
+  converter value(from, to, purpose::logged, of_one.initial);
+  return (value.convert_all() ? value.take_result() : of_one.initial) == of_other.initial;
+}
+
 std::string conversion::other_initial_value(std::string_view written, std::string_view one,
                                             std::string_view other) {
   if (one == other) return "";
@@ -357,19 +365,13 @@ std::string conversion::other_initial_value(std::string_view written, std::strin
   const auto from = schema::parse(written).value_or(schema{{{}}});
   comparison growth(from, *first, purpose::stored), both(*first, *second, purpose::stored);
   if (!growth.compare(0, 0, 0) || !both.compare(0, 0, 0)) return "";
-  const bool has_same_shape = first->shape() == second->shape();
-  const auto differ = [&](const schema::part& a, const schema::part& b) {
-    const auto &x = first->types[a.type], &y = second->types[b.type];
-    const bool has_same_encoding = x.what <= kind::text && x.what == y.what && x.size == y.size;
-    return (has_same_shape || has_same_encoding) && a.initial != b.initial;
-  };
   std::multimap<uint32_t, uint32_t> counterparts(both.pairs().begin(), both.pairs().end());
   counterparts.emplace(0, 0);
   for (const auto& [index, begin] : growth.appended()) {
     for (auto [it, end] = counterparts.equal_range(index); it != end; ++it) {
       const auto &a = first->types[index], &b = second->types[it->second];
       for (auto i = begin; i < std::min(a.parts.size(), b.parts.size()); ++i)
-        if (differ(a.parts[i], b.parts[i])) return label_of(a, i);
+        if (!has_same_initial_value(*first, a.parts[i], *second, b.parts[i])) return label_of(a, i);
     }
   }
   return "";

@@ -35,6 +35,9 @@ class conversion {
   // value; empty if there is none. If `written` is empty, it looks at the outermost fields.
   static std::string other_initial_value(std::string_view written, std::string_view one,
                                          std::string_view other);
+  // For two versions of a field, each with the schema that has it.
+  static bool has_same_initial_value(const schema& one, const schema::part& of_one,
+                                     const schema& other, const schema::part& of_other);
 
   // Whether the wanted type reads all written values as they are, with no conversion.
   bool keeps_bytes() const { return keeps_bytes_; }

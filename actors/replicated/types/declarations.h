@@ -13,7 +13,7 @@
 
 namespace troupe {
 
-// These four are statements of an `inspect`, before the call that has the fields.
+// These are statements of an `inspect`, before the call that has the fields.
 
 // Requests and imports may still use the name, and results have the field under both.
 void former_name(auto& f, const auto& field, [[maybe_unused]] std::string_view name) {
@@ -40,6 +40,13 @@ void required_field(auto& f, const auto& field) {
 void optional_field(auto& f, const auto& field) {
   if constexpr (requires { f.declaration_of(nullptr); })
     f.declaration_of(std::addressof(field)).is_optional = true;
+}
+
+// The initial value of this field of a state is computed, or differs between releases. An entity
+// with such a field is stored by each write, also by one that changes nothing.
+void variable_initial_value(auto& f, const auto& field) {
+  if constexpr (requires { f.declaration_of(nullptr); })
+    f.declaration_of(std::addressof(field)).has_variable_initial_value = true;
 }
 
 namespace codec {

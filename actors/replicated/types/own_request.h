@@ -19,7 +19,7 @@ namespace own_request {
 
 struct known_messages {};  // for a vector of type_hash
 struct description {};     // for the program_types
-// With this payload, it asks for library_state::loaded_from.
+// With this payload, it asks for library_state::predecessor.
 inline constexpr std::string_view of_snapshot = "snapshot";
 struct last_decision {};  // for the last command `decision`
 struct requirements {};   // for program_requirements

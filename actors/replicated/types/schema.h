@@ -20,10 +20,12 @@ struct declaration {
   bool is_required = false;
   bool is_dropped = false;   // no value of it is needed any more, so its type may lose any part
   bool is_optional = false;  // only for request_rules; the bytes do not have it
+  bool has_variable_initial_value = false;
 
   bool operator==(const declaration&) const = default;
   friend auto inspect(auto& f, declaration& d) {
-    return f(d.former_names, d.is_removed, d.is_required, d.is_dropped);
+    return f(d.former_names, d.is_removed, d.is_required, d.is_dropped,
+             d.has_variable_initial_value);
   }
 };
 

@@ -1,0 +1,109 @@
+#include "actors/replicated/types/initial_values.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "absl/strings/substitute.h"
+
+namespace troupe {
+namespace {
+
+using codec::schema;
+
+// A time is described as a struct too, but only the field that has it has an initial value.
+bool is_plain_struct(const schema::type& t) {
+  return t.what == schema::kind::structure && t.detail.empty();
+}
+
+struct state_pair {
+  // Names the fields of two versions of a struct that begin with different values.
+  std::vector<std::string> differences(const schema::type& old_struct,
+                                       const schema::type& new_struct) const {
+    std::vector<std::string> found;
+    for (size_t i = 0; i < std::min(old_struct.parts.size(), new_struct.parts.size()); ++i) {
+      const auto &a = old_struct.parts[i], &b = new_struct.parts[i];
+      if (is_exempt(a) || is_exempt(b)) continue;
+      const auto label = codec::label_of(new_struct, i);
+      if (is_plain_struct(before.types[a.type]) && is_plain_struct(now.types[b.type])) {
+        for (const auto& inner : differences(before.types[a.type], now.types[b.type]))
+          found.push_back(absl::Substitute("$0: $1", label, inner));
+      } else if (!codec::conversion::has_same_initial_value(before, a, now, b)) {
+        found.push_back(label);
+      }
+    }
+    return found;
+  }
+  static bool is_exempt(const schema::part& field) {
+    return field.declared.has_variable_initial_value || field.declared.is_removed;
+  }
+
+  schema before, now;
+};
+
+// The state of a shard has a field for each type of entity, which is a map from keys to states.
+const schema::type* entity_in(const schema& shard, const std::string& name) {
+  const auto table = std::ranges::find(shard.root().parts, name, &schema::part::name);
+  if (table == shard.root().parts.end() || shard.types[table->type].parts.empty()) return nullptr;
+  const auto& key_and_state = shard.types[shard.types[table->type].parts[0].type].parts;
+  return key_and_state.size() == 2 ? &shard.types[key_and_state[1].type] : nullptr;
+}
+
+// `finding` has $0 for the type, and $1 for the field.
+std::vector<std::string> find_initial_values(const std::string& before,
+                                             const actor_description& now, const char* finding) {
+  if (before == now.types.state) return {};
+  auto old_state = schema::parse(before), new_state = schema::parse(now.types.state);
+  if (!old_state || !new_state) return {};
+  const state_pair both{*std::move(old_state), *std::move(new_state)};
+  std::vector<std::string> found;
+  const auto compare = [&](const std::string& name, const schema::type& a, const schema::type& b) {
+    for (const auto& field : both.differences(a, b))
+      found.push_back(absl::Substitute(finding, name, field));
+  };
+  if (!now.is_shard) compare(now.types.state_name, both.before.root(), both.now.root());
+  for (const auto& [name, versions] : now.types.entities) {
+    const auto *a = entity_in(both.before, name), *b = entity_in(both.now, name);
+    if (a != nullptr && b != nullptr && !now.workflows.contains(name)) compare(name, *a, *b);
+  }
+  return found;
+}
+
+}  // namespace
+
+std::vector<std::string> changed_initial_values(const std::string& before,
+                                                const actor_description& now) {
+  if (now.is_shard)
+    return find_initial_values(
+        before, now,
+        "$0: $1 has another initial value than before. That would undo each write that has left an "
+        "entity in its initial state, since such a write stores nothing. Keep the value, and set "
+        "the new one in the handler that begins an entity. If the value is computed, or all keys "
+        "that are not stored may get it, write `troupe::variable_initial_value(f, x.FIELD);` in "
+        "`inspect`");
+  // A computed value differs from that of any other process, even with the same program.
+  if (!computed_initial_values(now).empty()) return {};
+  return find_initial_values(
+      before, now,
+      "$0: $1 has another initial value than before, and a replay of the log begins with it. Keep "
+      "the value, and set the new one in `migrate`. If no result depends on it, write "
+      "`troupe::variable_initial_value(f, x.FIELD);` in `inspect`");
+}
+
+std::vector<std::string> computed_initial_values(const actor_description& program) {
+  if (program.types.state.empty()) return {};
+  return find_initial_values(
+      program.describe_again.at(own_message)().schema, program,
+      "$0: $1 has no constant initial value, so an entity that is not stored would change by "
+      "itself. Set it in a handler, or write `troupe::variable_initial_value(f, x.FIELD);` in "
+      "`inspect`");
+}
+
+bool has_variable_initial_value(const schema& all, const schema::type& of) {
+  return is_plain_struct(of) && std::ranges::any_of(of.parts, [&](const schema::part& field) {
+           return field.declared.has_variable_initial_value ||
+                  has_variable_initial_value(all, all.types[field.type]);
+         });
+}
+
+}  // namespace troupe

@@ -95,6 +95,8 @@ class entity_world {
     });
   }
 
+  // What `ctl failures` would list: the timers, responses and calls that keep failing.
+  std::vector<std::string> failures() { return shard_.failures(); }
   log_time now() const { return shard_.now(); }
 
  private:

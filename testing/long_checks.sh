@@ -59,7 +59,7 @@ check_seeds() {
   local first=${FIRST_SEED:-$((RANDOM * 32768 + RANDOM))} seeds=${SEEDS:-2000} failed=0 kind
   tools/bazel test //testing:all_seeds_test || failed=1
   tools/bazel run //testing:simulate -- --first="$first" --seeds="$seeds" || failed=1
-  for kind in hosts managed machines_on_disk redis bank transfers entities workflows locks releases; do
+  for kind in hosts managed machines_on_disk redis bank transfers entities wallets workflows locks releases; do
     tools/bazel run //testing:simulate -- "--$kind" --first="$first" --seeds=$((seeds / 10)) || failed=1
   done
   return $failed

@@ -6,6 +6,8 @@
 //   --hosts                                       hosts of several groups in place of plain nodes
 //   --managed                                     such hosts that manage themselves
 //   --entities                                    with several releases of entities
+//   --wallets                                     with the tutorial's wallets, which refuse
+//   payments
 //   --backlogs                                    with entities whose handlers take time
 //   --workflows                                   with workflows, and callers that wait
 //   --redis                                       with Redis clients
@@ -26,6 +28,7 @@
 #include "testing/bank/payments.h"
 #include "testing/bank/releases.h"
 #include "testing/bank/transfers.h"
+#include "testing/bank/wallet_payments.h"
 #include "testing/redis/visitors.h"
 #include "testing/simulator/runner.h"
 
@@ -42,11 +45,11 @@ bool number(const char* arg, const char* name, uint64_t& to) {
 
 int main(int argc, char** argv) {
   const std::map<std::string, troupe::sim::invitation> guests{
-      {"--redis", troupe::sim::redis_clients},      {"--bank", troupe::sim::bank_customers},
-      {"--transfers", troupe::sim::bank_transfers}, {"--entities", troupe::sim::entity_payments},
-      {"--locks", troupe::sim::lock_users},         {"--releases", troupe::sim::program_releases},
-      {"--edits", troupe::sim::edited_releases},    {"--backlogs", troupe::sim::entity_backlogs},
-      {"--workflows", troupe::sim::workflow_orders}};
+      {"--redis", troupe::sim::redis_clients},       {"--bank", troupe::sim::bank_customers},
+      {"--transfers", troupe::sim::bank_transfers},  {"--entities", troupe::sim::entity_payments},
+      {"--locks", troupe::sim::lock_users},          {"--releases", troupe::sim::program_releases},
+      {"--edits", troupe::sim::edited_releases},     {"--backlogs", troupe::sim::entity_backlogs},
+      {"--workflows", troupe::sim::workflow_orders}, {"--wallets", troupe::sim::wallet_payments}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {

@@ -300,7 +300,7 @@ TEST_F(entities_test, a_timer_may_call_its_own_key_and_calls_may_go_in_a_circle)
   EXPECT_EQ(ask(b, get{}), "100");
 }
 
-TEST_F(entities_test, a_response_reaches_its_caller_of_another_type_even_after_an_erase) {
+TEST_F(entities_test, a_response_reaches_its_caller_of_another_type_and_no_later_entity) {
   start_cluster(1);
   const auto payers = connect_entities<payer>(host(1)).value();
   const caf::scoped_actor self(system_);
@@ -310,7 +310,7 @@ TEST_F(entities_test, a_response_reaches_its_caller_of_another_type_even_after_a
   EXPECT_TRUE(becomes_true([&] {
     self->request(payers, caf::infinite, "p", samples::notes{})
         .receive([&](const std::string& got) { text = got; }, [](const caf::error&) {});
-    return text == "a=2;a=4;a=error;";
+    return text == "a=error;";
   })) << text;
   EXPECT_EQ(list_all("", 10), keys{"a"});
 }

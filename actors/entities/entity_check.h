@@ -26,6 +26,9 @@ template <class E, class M, class... Es>
 void check_entity_handler() {
   if constexpr (requires { requires std::same_as<M, response<typename M::response_to, void>>; })
     return;  // it is refused already
+  else if constexpr (codec::is_a<M, unanswered>)
+    static_assert(!decltype(tasks_of<E>())::template has<decltype(M::request)>,
+                  "a task always gets a response: ask for its `outcome()` there");
   else if constexpr (!codec::is_a<M, response>)
     check_handler<E, M, decltype(typename E::messages() + timers_of<E>()), entity_effects<E>,
                   const entity_context>();

@@ -117,20 +117,21 @@ class entity_effects {
 
   // The entity `to` of the type `Target` handles the request exactly once, after the earlier ones
   // from this entity. If this entity has a handler for `response<M, Result>`, it then gets that,
-  // with the id that is returned here.
+  // with the id that is returned here. Otherwise a refused call is kept and tried again.
   template <class Target = E, class M>
   uint64_t call(const std::string& to, M request) {
-    static_assert(Target::messages::template has<M>, "list this type in the target's `messages`");
     check_response<Target, M>(responses_of<E>());
-    using call = entity_detail::request_to<Target, M>;
-    auto entry = entry_of(call{to, write_.self(), std::move(request)});
-    const bool is_valid = is_readable<call>(entry);
-    return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid);
+    return send<Target>(to, write_.self(), std::move(request));
+  }
+  // The same, but this entity gets no response, and a refusal is dropped.
+  template <class Target = E, class M>
+  void notify(const std::string& to, M message) {
+    send<Target>(to, write_.notifier(), std::move(message));
   }
 
   // After the commit, the worker of this type (tasks.h) gets the task, at least once. If this
   // entity has a handler for `response<T, T::result>`, it then gets exactly one, with the id that
-  // is returned here.
+  // is returned here. Otherwise the failure of its last attempt is kept for an operator.
   template <class T>
   uint64_t run(T task) {
     static_assert(decltype(tasks_of<E>())::template has<T>, "list this type in `tasks`");
@@ -146,6 +147,15 @@ class entity_effects {
 
  private:
   friend entity_detail::entity_write& entity_detail::write_of<>(const entity_effects& fx);
+
+  template <class Target, class M>
+  uint64_t send(const std::string& to, entity_detail::entity_id from, M message) {
+    static_assert(Target::messages::template has<M>, "list this type in the target's `messages`");
+    using call = entity_detail::request_to<Target, M>;
+    auto entry = entry_of(call{to, std::move(from), std::move(message)});
+    const bool is_valid = is_readable<call>(entry);
+    return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid);
+  }
 
   template <class Target, class M, class... Responses>
   static constexpr void check_response(types<Responses...> /*all*/) {

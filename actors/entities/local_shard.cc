@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
 #include "actors/entities/hosted_shard.h"
 #include "actors/entities/program/attempt_changes.h"
@@ -107,6 +108,18 @@ size_t local_shard::run_tasks(type_hash task, const worker& work) {
     deliver_calls();
   }
   return count;
+}
+
+std::vector<std::string> local_shard::failures() {
+  std::vector<std::string> lines;
+  for (const own_request::any& query :
+       {own_request::any(own_request::failures{}),
+        own_request::any(for_shard(shard_request::set_aside_calls))}) {
+    const auto found = value_in_result<entity_failures>(read(bytes_of({query}))).value();
+    for (const auto& f : found.oldest)
+      lines.push_back(absl::StrCat(f.type, " '", f.key, "': ", f.error));
+  }
+  return lines;
 }
 
 void local_shard::advance_to(log_time end) {

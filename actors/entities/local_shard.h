@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "../replicated/types/actor_description.h"
 #include "../replicated/types/own_entries.h"
@@ -28,6 +29,8 @@ class local_shard {
   // Gives each pending task of this type its last attempt, and returns their number.
   using worker = std::function<std::string(const std::string& id, std::string_view task)>;
   size_t run_tasks(type_hash task, const worker& work);
+  // One line for each timer, response and call that keeps failing.
+  std::vector<std::string> failures();
 
  private:
   bool respond_to_cancelled();

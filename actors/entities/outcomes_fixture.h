@@ -6,6 +6,7 @@
 #include <random>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -16,6 +17,7 @@
 #include "actors/entities/replica/shard_draft.h"
 #include "actors/entities/sample_entities.h"
 #include "actors/entities/store/fake_disk.h"
+#include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/types/own_request.h"
 
 namespace samples::outcomes {
@@ -54,7 +56,7 @@ struct lottery {
   }
 };
 
-// It lists no response. Its handler for one throws once the entity is erased.
+// It lists no response. Its handler for one throws when it has had more responses than plans.
 struct buyer {
   using messages = troupe::types<plan, get>;
   static constexpr size_t shard_count = 4;
@@ -159,13 +161,54 @@ class outcomes_test : public testing::Test {
   std::string read(const std::string& key) {
     return text_of(query(to<E>(key, get{})));
   }
+  // Returns the bytes of its result.
+  virtual std::string propose(const own_entry& command) {
+    const auto results = apply(evaluate({bytes_of(command)}));
+    return std::string(*++results.begin());
+  }
+  call_batches poll() {
+    const auto bytes = query(bytes_of({own_request::pending_calls{}}));
+    return value_in_result<call_batches>(bytes).value_or(call_batches());
+  }
+  // Does what a call_courier does with one batch. Returns whether it would go on at once.
+  bool deliver(const actor_description& program, const std::string& target,
+               const call_batches::batch& batch, bool may_respond_late) {
+    const types_envelope calls{.source = batch.caller,
+                               .messages = batch.calls,
+                               .target = may_respond_late ? takes_late_responses : ""};
+    const auto result = propose({own_request::calls{}, codec::encode(calls)});
+    const auto answer = value_in_result<types_envelope>(result);
+    if (!answer) return result == postponed_result();
+    const types_envelope responses{.messages = responses_to(program, batch.calls, *answer),
+                                   .target = target};
+    propose({own_request::responses{}, codec::encode(responses)});
+    return true;
+  }
+  // The same, until no call waits or none gets through.
+  void deliver_all(const actor_description& program) {
+    for (bool has_progress = true; std::exchange(has_progress, false);) {
+      const auto waiting = poll();
+      for (const auto& [target, batch] : waiting.of_target)
+        has_progress |= deliver(program, target, batch, waiting.takes_late_responses);
+    }
+  }
+  // Does what `ctl fail-calls` does with one batch.
+  refused_calls refuse(const call_batches::batch& batch) {
+    const auto asked = calls_to_refuse::of(batch);
+    return value_in_result<refused_calls>(
+               propose({for_shard(shard_request::refuse_calls), codec::encode(asked)}))
+        .value();
+  }
   void fail_calls_to(const std::string& key) {
     const auto& target = group_of_shard(shard_of(key, 4));
-    const auto waiting = [&] {
-      return value_in_result<call_backlogs>(query(bytes_of({own_request::waiting_calls{}})))
-          .value_or(call_backlogs());
-    };
-    while (waiting().contains(target)) write(bytes_of({own_request::fail_calls{}, target}));
+    for (auto waiting = poll(); waiting.of_target.contains(target); waiting = poll()) {
+      refuse(waiting.of_target[target]);
+      deliver(shard_description<counter, buyer>(), target, waiting.of_target[target], false);
+    }
+  }
+  entity_failures set_aside() {
+    const auto bytes = query(bytes_of({for_shard(shard_request::set_aside_calls)}));
+    return value_in_result<entity_failures>(bytes).value_or(entity_failures());
   }
   entity_failures failures() {
     return value_in_result<entity_failures>(query(bytes_of({own_request::failures{}})))

@@ -175,14 +175,15 @@ TEST_F(outcomes_test, a_key_with_too_many_timers_stops_no_other_and_can_replace_
 }
 
 TEST_F(outcomes_test, an_operator_lists_retries_and_drops_a_response_that_keeps_failing) {
-  for (const auto* key : {"a", "b"}) write(to<buyer>(key, plan{.to = {"x"}, .erases = true}));
+  for (const auto* key : {"a", "b"}) write(to<buyer>(key, plan{.to = {"x", "x"}}));
   fail_calls_to("x");
   ASSERT_EQ((restart<counter, buyer>(follower_)), absl::OkStatus());
   const auto listed = failures().oldest;
   ASSERT_EQ(listed.size(), 2U);
   EXPECT_EQ(listed[1].key, "b");
   EXPECT_NE(listed[1].error.find("not delivered"), std::string::npos);
-  write_all({to<buyer>("a", plan{}), bytes_of({for_shard(shard_request::retry_failures)})});
+  write(to<buyer>("a", plan{}));
+  EXPECT_EQ(value_in_result<uint64_t>(propose({for_shard(shard_request::retry_failures)})), 2U);
   pass(1);
   EXPECT_EQ(read<buyer>("a"), "0");
   EXPECT_EQ(failures().count, 1U);

@@ -5,7 +5,6 @@
 #include "absl/strings/match.h"
 #include "actors/entities/outcomes_fixture.h"
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/effects/call_courier.h"
 
 namespace samples::progress {
 
@@ -62,8 +61,9 @@ struct client {
   }
   void on(const troupe::response<job, std::string>& r) {
     clock_time += std::chrono::milliseconds(r.request.ms);
-    text += std::to_string(r.id) + r.result.value_or(r.is_result_lost ? " lost" : " failed") + ";";
+    text += std::to_string(r.id) + r.result.value_or(" failed") + ";";
   }
+  void on(const troupe::unanswered<job>& u) { text += std::to_string(u.id) + " lost;"; }
   std::string on(const notes& /*m*/) const { return text; }
   friend auto inspect(auto& f, client& c) { return TROUPE_FIELDS(f, c.text); }
 };
@@ -101,13 +101,12 @@ class progress_test : public outcomes_test {
   void call(const std::string& from, const std::string& target, std::vector<job> jobs) {
     write(to<E>(from, order{target, std::move(jobs)}));
   }
-  // Returns the bytes of its result, and checks that the evaluation was short.
-  std::string propose(const own_entry& command) {
+  // Checks that the evaluation is short.
+  std::string propose(const own_entry& command) override {
     const auto began = sample::clock_time;
-    const auto logged = evaluate({bytes_of(command)});
+    auto result = outcomes_test::propose(command);
     EXPECT_LT(sample::clock_time - began, 3 * machine_activity::time_slice::length);
-    const auto results = apply(logged);
-    return std::string(*++results.begin());
+    return result;
   }
   // Does what a front does, once.
   void send_again(texts& waiting) {
@@ -115,38 +114,11 @@ class progress_test : public outcomes_test {
     size_t i = 0;
     std::erase_if(waiting, [&](const auto& /*write*/) { return results[i++] != "postponed"; });
   }
-  // Does what a call_courier does, until no call waits or none gets through.
-  void deliver_calls() {
-    const auto& program = shard_description<worker<>, sample::client>();
-    for (bool has_progress = true; std::exchange(has_progress, false);) {
-      const auto waiting = poll();
-      for (const auto& [target, batch] : waiting.of_target) {
-        const types_envelope calls{
-            .source = batch.caller,
-            .messages = batch.calls,
-            .target = waiting.takes_late_responses ? takes_late_responses : ""};
-        const auto result = propose({own_request::calls{}, codec::encode(calls)});
-        const auto answer = value_in_result<types_envelope>(result);
-        has_progress |= answer || result == postponed_result();
-        if (!answer) continue;
-        const types_envelope responses{.messages = responses_to(program, batch.calls, *answer),
-                                       .target = target};
-        propose({own_request::responses{}, codec::encode(responses)});
-      }
-    }
-  }
+  void deliver_calls() { deliver_all(shard_description<worker<>, sample::client>()); }
   void pass_and_deliver(uint64_t ms) {
     sample::clock_time += std::chrono::milliseconds(ms);
     pass(ms);
     deliver_calls();
-  }
-  call_batches poll() {
-    const auto bytes = query(bytes_of({own_request::pending_calls{}}));
-    return value_in_result<call_batches>(bytes).value_or(call_batches());
-  }
-  entity_failures set_aside() {
-    const auto bytes = query(bytes_of({for_shard(shard_request::set_aside_calls)}));
-    return value_in_result<entity_failures>(bytes).value_or(entity_failures());
   }
   // The next job with this note never ends, as if its node had, and is reported in this state.
   void end_node_in(const std::string& note, suspect_state is) {
@@ -388,12 +360,9 @@ TEST_F(progress_test, a_call_at_a_limit_is_set_aside_unless_its_sender_learns_of
   EXPECT_EQ(set_aside().count, 0U);
 }
 
-TEST_F(progress_test, a_lack_of_memory_is_no_verdict_but_another_exception_is) {
-  sample::on_job = [](const std::string& note) {
-    if (note == "memory") throw std::bad_alloc();
-    throw std::runtime_error("declined");
-  };
-  call("ann", "bob", {{"declined"}, {"memory"}});
+TEST_F(progress_test, a_call_that_meets_a_lack_of_memory_is_tried_again) {
+  sample::on_job = [](const std::string& /*note*/) { throw std::bad_alloc(); };
+  call("ann", "bob", {{"memory"}});
   deliver_calls();
   sample::on_job = nullptr;
   pass_and_deliver(entity_write::retry_ms);

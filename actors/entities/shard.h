@@ -156,6 +156,13 @@ struct shard_layout {
 
 // -- handlers --
 
+template <class Wrapper>
+std::optional<Wrapper> decode_response(std::string_view body) {
+  auto r = codec::decode_stored<Wrapper>(body);
+  if (r) r->is_of_task = codec::is_a<typename Wrapper::response_to, task_of>;
+  return r;
+}
+
 template <class E, bool IsEvent, class M>
 auto call_handler(E& state, const M& m, entity_write& w) {
   if constexpr (reads_with_context<E, M>) {
@@ -261,11 +268,13 @@ class shard {
   static void add_response(shard_program& p) {
     using wrapper = response<Request, Result>;
     p.builder().add_call(response_maker<Request, Result>::describe());
-    add_wrapper<E, M, wrapper>(p, kind::response).error_in = [](std::string_view body) {
-      const auto r = codec::decode_stored<wrapper>(body);
-      return r && !r->is_result_lost ? r->error : std::string();
+    auto& added = add_wrapper<E, M, wrapper>(p, kind::response);
+    added.end_in = [](std::string_view body) {
+      auto r = decode_response<wrapper>(body).value_or(wrapper());
+      return call_end{r.outcome(), r.result.has_value(), r.is_of_task, std::move(r.error)};
     };
     (add_response_handler<Callers, wrapper, response<M, Result>>(p), ...);
+    (add_unanswered_handler<Callers, wrapper, M>(added), ...);
   }
 
   template <class E, class M, class Wrapper, class Result = std::monostate>
@@ -283,7 +292,7 @@ class shard {
     constexpr bool is_listed = decltype(responses_of<Caller>())::template has<Response>;
     if constexpr (is_workflow<Caller>) {
       [[maybe_unused]] const auto respond = [](std::string_view body, entity_write& w) {
-        const auto r = codec::decode_stored<Wrapper>(body);
+        const auto r = decode_response<Wrapper>(body);
         if (r) Caller::on_response(*r, w);
         return r.has_value();
       };
@@ -292,14 +301,30 @@ class shard {
     } else if constexpr (is_listed || overloads::own<Caller, Response, entity_effects<Caller>>) {
       mistakes::check_event<Caller, Response>();
       const auto respond = [](std::string_view body, entity_write& w) {
-        const auto r = codec::decode_stored<Wrapper>(body);
+        const auto r = decode_response<Wrapper>(body);
         if (r)
-          handle<Caller, true>(Response{r->id, r->request.message, r->result, r->error,
-                                        r->is_result_lost, w.is_of_earlier_entity(r->id)},
-                               w);
+          handle<Caller, true>(
+              Response{r->id, r->request.message, r->result, r->error, r->is_result_lost,
+                       w.is_for_earlier_entity(), r->is_of_task},
+              w);
         return r.has_value();
       };
       p.add_handler(id_of<Wrapper>(), id_of<Caller>(), {respond, is_listed});
+    }
+  }
+
+  template <class Caller, class Wrapper, class M>
+  static void add_unanswered_handler([[maybe_unused]] entity_message& of_response) {
+    if constexpr (overloads::own<Caller, unanswered<M>, entity_effects<Caller>>) {
+      mistakes::check_event<Caller, unanswered<M>>();
+      of_response.unanswered_handlers[id_of<Caller>()].run = [](std::string_view body,
+                                                                entity_write& w) {
+        const auto r = decode_response<Wrapper>(body);
+        if (r)
+          handle<Caller, true>(
+              unanswered<M>{r->id, r->request.message, r->outcome(), w.is_for_earlier_entity()}, w);
+        return r.has_value();
+      };
     }
   }
 

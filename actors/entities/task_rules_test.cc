@@ -21,12 +21,13 @@ struct errand {
   }
 };
 
-// Notes its responses.
+// The responses that agents have got. That to an erased one could change no state.
+inline std::string noted;
+
 struct agent {
-  using messages = troupe::types<errand, notes>;
+  using messages = troupe::types<errand>;
   using tasks = troupe::types<mail>;
   static constexpr size_t shard_count = 4;
-  std::string text;
 
   // Returns how many tasks it has cancelled.
   static int64_t on(const errand& e, troupe::entity_effects<agent>& fx) {
@@ -38,20 +39,18 @@ struct agent {
     if (e.throws) throw std::runtime_error("no");
     return static_cast<int64_t>(cancelled);
   }
-  std::string on(const notes& /*m*/) const { return text; }
   // The result 0 asks for a refund.
-  void on(const troupe::response<mail, int64_t>& r, troupe::entity_effects<agent>& fx) {
+  static void on(const troupe::response<mail, int64_t>& r, troupe::entity_effects<agent>& fx) {
     note(r);
     if (r.result == 0) fx.run(mail{});
   }
-  void on(const troupe::response<add, int64_t>& r) { note(r); }
+  static void on(const troupe::response<add, int64_t>& r) { note(r); }
 
-  void note(const auto& r) {
+  static void note(const auto& r) {
     const auto* how = r.is_cancelled() ? (r.may_have_run() ? "stopped" : "unrun") : "done";
-    absl::StrAppend(&text, r.is_for_earlier_entity ? "earlier " : "", r.id, " ",
+    absl::StrAppend(&noted, r.is_for_earlier_entity ? "earlier " : "", r.id, " ",
                     r.is_handler_error() ? r.error_text() : how, ";");
   }
-  friend auto inspect(auto& f, agent& a) { return TROUPE_FIELDS(f, a.text); }
 };
 
 }  // namespace samples::task_rules
@@ -71,6 +70,7 @@ class task_rules_test : public outcomes_test {
     leader_ = machine_of_entities<agent, counter>();
     follower_ = machine_of_entities<agent, counter>();
     members_.cluster = version;
+    samples::task_rules::noted.clear();
     write_all({});
   }
   void restart_both() {
@@ -87,7 +87,7 @@ class task_rules_test : public outcomes_test {
   std::string tell(const errand& e) { return write(to<agent>("a", e)); }
   std::string notes() {
     pass(1);
-    return value_in_result<std::string>(query(to<agent>("a", samples::notes{}))).value();
+    return samples::task_rules::noted;
   }
   std::vector<due_task> due() {
     return ask<task_batch>(for_shard(shard_request::due_tasks),
@@ -357,20 +357,22 @@ TEST(task_function_test, an_empty_error_is_the_success_of_a_task_without_a_resul
 
 TEST(entity_world_test, takes_the_function_of_a_host_and_responds_for_a_cancelled_task_at_once) {
   using samples::task_rules::agent, samples::task_rules::errand;
+  samples::task_rules::noted.clear();
   entity_world<agent, counter> world;
   world.ask<agent>("a", errand{.runs = 2, .cancels = 1});
-  EXPECT_EQ(*world.ask<agent>("a", samples::notes{}), "1 unrun;");
+  EXPECT_EQ(samples::task_rules::noted, "1 unrun;");
   const auto work = [](const samples::mail& /*t*/, const task_context& task) -> int64_t {
     throw std::runtime_error("attempt " + std::to_string(task.attempt()));
   };
   EXPECT_EQ(world.run_tasks<samples::mail>(work), 1U);
-  EXPECT_EQ(*world.ask<agent>("a", samples::notes{}), "1 unrun;2 attempt 1;");
+  EXPECT_EQ(samples::task_rules::noted, "1 unrun;2 attempt 1;");
+  samples::task_rules::noted.clear();
   world.ask<agent>("b", errand{.runs = 2});
   const auto cancel_meanwhile = [&](const samples::mail& /*t*/) {
     return *world.ask<agent>("b", errand{.cancels_all = true});
   };
   EXPECT_EQ(world.run_tasks<samples::mail>(cancel_meanwhile), 1U);
-  EXPECT_EQ(*world.ask<agent>("b", samples::notes{}), "3 stopped;4 unrun;");
+  EXPECT_EQ(samples::task_rules::noted, "3 stopped;4 unrun;");
 }
 
 }  // namespace

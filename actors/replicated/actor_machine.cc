@@ -145,13 +145,15 @@ void actor_machine::apply_responses(const open_envelope& responses) {
   result_.assign(1, value_follows);  // whatever the handlers have returned
 }
 
-// Gives each pending call to `target` an error as its response.
+// Gives each pending call to `target` an error as its response. The target may have handled it, so
+// it must not look like a refusal. In the entries of earlier versions it did.
 void actor_machine::fail_calls(const std::string& target) {
+  const bool is_result_lost = agenda_.required_version() >= cluster_version::call_outcomes;
   const auto calls = agenda_.calls().abandon(target);
   for (const auto& [id, bytes] : calls) {
     const auto request = parse_entry(bytes).value_or(message_entry{});
     const auto& how = program_.calls.at(request.id);
-    if (auto response = how.make_failure(id, request.body, call_failed_by_operator))
+    if (auto response = how.make_failure(id, request.body, call_failed_by_operator, is_result_lost))
       write_unlogged(*std::move(response), context_.at);
   }
   result_ = result_with(uint64_t{calls.size()});

@@ -27,7 +27,8 @@ class response_maker {
     auto r = codec::decode_stored<made>(body);
     if (!r) return std::nullopt;
     r->result.reset();
-    set_error(*r, make_error(raft_errc::outcome_unknown));
+    r->error = call_result_too_large;
+    r->is_result_lost = true;
     return entry_for(*r);
   }
 
@@ -47,9 +48,11 @@ class response_maker {
 
   [[gnu::cold]] static std::optional<std::string> make_failure(uint64_t id,
                                                                std::string_view request,
-                                                               std::string_view error) {
+                                                               std::string_view error,
+                                                               bool is_result_lost) {
     auto sent = codec::decode_stored<Request>(request);
-    return sent ? entry_for({id, *std::move(sent), {}, std::string(error)}) : std::nullopt;
+    if (!sent) return std::nullopt;
+    return entry_for({id, *std::move(sent), {}, std::string(error), is_result_lost});
   }
 
   static void set_error(made& r, const caf::error& why) {

@@ -1,5 +1,6 @@
 #include "testing/bank/actor_guests.h"
 
+#include "actors/command_format.h"
 #include "actors/entities/handle/key_router.h"
 #include "actors/exactly_once.h"
 #include "actors/replicated/actor_machine.h"
@@ -42,6 +43,16 @@ void actor_guests::leave() {
 
 void actor_guests::complain(const std::string& why) const {
   if (*present_) where().observer.complain(program_.types.state_name + ": " + why);
+}
+
+bool actor_guests::logs_outcomes(const group& shard) const {
+  auto* leader = where().nodes.replica_of(shard, where().nodes.leader_of(shard));
+  if (leader == nullptr || leader->metrics().members.version() != cluster_version::newest)
+    return false;
+  frames answer;
+  leader->machine().query(leader->machine().format()->decision_query(), answer);
+  const auto agreed = answer.empty() ? std::nullopt : agreed_types::in(*answer.begin());
+  return agreed && agreed->cluster >= cluster_version::outcomes;
 }
 
 void actor_guests::count_answer() {

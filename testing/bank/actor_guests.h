@@ -40,6 +40,13 @@ class actor_guests : public guests {
   // Unlike inspect(), it is called after the further groups of hosts have come to rest too.
   virtual void inspect_all_groups() {}
 
+  // Whether a handler may give this error.
+  virtual bool is_expected(const std::string& error) const {
+    return error.find(expected_error) != std::string::npos;
+  }
+  // Until a shard does, every replica would run the handlers when it applies the log.
+  bool logs_outcomes(const group& shard) const;
+
   const surroundings& where() const { return where_.value(); }
   caf::actor_system& system() const { return where().time.system(); }
   const actor_description& program() const { return program_; }
@@ -66,7 +73,7 @@ class actor_guests : public guests {
   front::options next_front_options(const actor_description& of_client);
 
   // Repeats a request that a full disk has refused, or a new shard that has not heard all hosts yet
-  // and so takes no rows. Any other error is a failure of the seed, unless it is `expected_error`.
+  // and so takes no rows. Any other error is a failure of the seed, unless it `is_expected`.
   template <class Result>
   void insist(const caf::actor_addr& handle, std::function<void(Result)> then, auto... request);
   uint64_t open_requests() const { return open_requests_; }
@@ -95,8 +102,7 @@ void actor_guests::insist(const caf::actor_addr& handle, std::function<void(Resu
   };
   // A refused request has had no effect, or an audit finds money that was made.
   const auto on_error = [=, this](const caf::error& e) {
-    if (to_text(e).find(expected_error) != std::string::npos)
-      return static_cast<void>(--open_requests_);
+    if (is_expected(to_text(e))) return static_cast<void>(--open_requests_);
     const bool awaits_rows = to_text(e).find("rows require cluster version") != std::string::npos;
     if (e != raft_errc::read_only && !awaits_rows) return complain("a caller got " + to_text(e));
     call_after(std::chrono::milliseconds(100), [=, this] {

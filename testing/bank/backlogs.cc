@@ -157,19 +157,8 @@ class backlog_guests final : public actor_guests, backlog::observer {
 
   // -- the work --
 
-  // Until then, every replica would run the handlers when it applies the log.
-  bool logs_outcomes(size_t shard) const {
-    auto* leader = leader_of(shard);
-    if (leader == nullptr || leader->metrics().members.version() != cluster_version::newest)
-      return false;
-    frames answer;
-    leader->machine().query(leader->machine().format()->decision_query(), answer);
-    const auto agreed = answer.empty() ? std::nullopt : agreed_types::in(*answer.begin());
-    return agreed && agreed->cluster >= cluster_version::outcomes;
-  }
-
   void begin_due_bursts() {
-    may_begin_ = may_begin_ || (logs_outcomes(0) && logs_outcomes(1));
+    may_begin_ = may_begin_ || (logs_outcomes(group_of(0)) && logs_outcomes(group_of(1)));
     for (; may_begin_ && !bursts_.empty(); bursts_.pop_back()) {
       if (now() < began_at_ + bursts_.back().begins_after) break;
       begin_burst(bursts_.back());

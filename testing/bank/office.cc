@@ -60,7 +60,10 @@ struct desk {
     fx.call(m.to, credit{});
   }
   void on(const credit& /*m*/) { ++handled; }
-  void on(const troupe::response<credit>& r) { ++(r.result ? answered : failed); }
+  void on(const troupe::response<credit>& r) {
+    if (r.result) ++answered;
+    if (r.is_result_lost) ++failed;
+  }
   int64_t on(const count& m) const {
     return std::array{fired, handled, answered, failed}.at(m.what);
   }

@@ -192,7 +192,7 @@ struct account {
     fx.call(m.to, Credit{credit{m.cents - ahead}});
   }
   void on(const troupe::response<Credit, int64_t>& r, effects& fx) {
-    if (!r.result && !r.is_result_lost) add(r.request.cents, fx);
+    if (!r.result) add(r.request.cents, fx);
   }
   static void on(const stop_waiting& m, effects& fx) { fx.cancel(m.task); }
   static void on(const approval& r, effects& fx) {

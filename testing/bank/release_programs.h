@@ -21,7 +21,7 @@ struct witness {
     ran.insert(token);
   }
   void on_response(const auto& r) {
-    if ((r.result || r.is_result_lost) && !ran.contains(r.request.token))
+    if (r.outcome() == call_outcome::handled && !ran.contains(r.request.token))
       complain("a call is reported as handled, and has not run");
   }
 

@@ -69,6 +69,20 @@ class WalletsTest(unittest.TestCase):
         self.assertIn('no failure has the id', ctl.run(self.port, *drop)[2])
         self.succeed('health')
 
+    @unittest.skipIf('TROUPE_OLDER' in os.environ, 'it is no upgrade')
+    def test_fail_calls_refuses_exactly_the_calls_that_their_target_has_not_handled(self):
+        host = self.hosts[0]
+        source, target = (json.loads(self.succeed('entity', 'wallet', key))['shard']
+                          for key in ('ann', 'bob'))
+        self.assertEqual(host.ask('flood ann bob'), '-10000')
+        nodes.await_until('a payment', lambda: host.ask('get bob') != '0', 60)
+        self.succeed(f'--group={source}', 'fail-calls', target)
+        nodes.await_until('the responses',
+                          lambda: not self.of_groups('calls')[source]['targets'], 60)
+        paid = int(host.ask('get bob'))
+        self.assertLess(paid, 10000)
+        self.assertEqual(int(host.ask('get ann')), -paid)
+
     def test_no_payment_is_lost_and_ctl_takes_all_shards_at_once(self):
         first = self.hosts[0]
         self.assertEqual(first.ask('quit gone elsewhere'), '-1')

@@ -1136,7 +1136,7 @@ _ENTITIES = [
         name = "handle_a_call_twice_in_one_evaluation",
         why = "A payment arrives twice.",
         file = "actors/entities/leader/evaluation.cc",
-        edits = [_swap("call_results_.contains({batch.source, id})", "false")],
+        edits = [_swap("found != call_results_.end()", "false")],
         checks = {"shard": "outcomes_test.a_call_is_handled_once_also_if_its_repetition_shares_the_evaluation"},
     ),
     dict(
@@ -1186,7 +1186,7 @@ _ENTITIES = [
         name = "fail_a_call_that_met_two_kills",
         why = "A call without a bug is lost, although its sender has acted on it.",
         file = "actors/entities/leader/incoming_calls.cc",
-        edits = [_before("if (!h.has_failed_by(why::limit) &&", "if (h.is_suspect()) return true;")],
+        edits = [_before("if (!h.has_failed_by(why::handler) &&", "if (h.is_suspect()) return true;")],
         checks = {"backlogs": "backlogs_test.*"},
     ),
     dict(
@@ -1209,6 +1209,13 @@ _ENTITIES = [
         file = _SHARD_STORE,
         edits = [_swap("content_.erasures.awaits_late_response(key)", "false")],
         checks = {"shard": "task_rules_test.so_does_the_late_response_to_a_call_that_was_set_aside"},
+    ),
+    dict(
+        name = "drop_a_refusal_that_has_no_handler",
+        why = "The money that was sent with the call is gone.",
+        file = "actors/entities/leader/incoming_calls.cc",
+        edits = [_swap("return m.is_notification ||", "return true ||")],
+        checks = {"payments": "bank_simulation_test.*"},
     ),
     dict(
         name = "forget_a_failure_of_the_disk",

@@ -34,7 +34,8 @@ set(troupe_library_units
   "actors/entities/entities.cc
     actors/entities/handle_description.cc
     actors/entities/hosted_shard.cc
-    actors/entities/local_shard.cc"
+    actors/entities/local_shard.cc
+    actors/entities/start_check.cc"
   "actors/entities/handle/change_reader.cc
     actors/entities/handle/key_router.cc"
   "actors/entities/leader/attempt_evaluation.cc
@@ -43,6 +44,7 @@ set(troupe_library_units
     actors/entities/leader/incoming_calls.cc
     actors/entities/leader/outcome_encoder.cc
     actors/entities/leader/outcome_maker.cc
+    actors/entities/leader/response_rules.cc
     actors/entities/leader/row_purge.cc
     actors/entities/leader/task_evaluation.cc
     actors/entities/leader/turns.cc"
@@ -309,6 +311,7 @@ set(troupe_library_units
     actors/protocol/state/digest_maker.cc
     actors/protocol/state/loading.cc
     actors/protocol/state/machine.cc
+    actors/protocol/state/program_fit.cc
     actors/protocol/state/query_queue.cc
     actors/protocol/state/seed_replay.cc
     actors/protocol/state/snapshot_build.cc
@@ -327,6 +330,7 @@ set(troupe_library_units
     actors/replicated/library_machine.cc
     actors/replicated/open_envelope.cc
     actors/replicated/replicated.cc
+    actors/replicated/served_clock.cc
     actors/replicated/snapshot_layout.cc
     actors/replicated/typed_front.cc"
   "actors/replicated/agreement/actor_format.cc
@@ -379,6 +383,7 @@ set(troupe_library_units
     actors/replicated/types/entries.cc
     actors/replicated/types/enumerators.cc
     actors/replicated/types/handler_checksum.cc
+    actors/replicated/types/initial_values.cc
     actors/replicated/types/inspect_check.cc
     actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
@@ -558,6 +563,7 @@ set(troupe_ctl_units
     tools/ctl/common/command.cc
     tools/ctl/entities/entity_commands.cc
     tools/ctl/entities/export_entities.cc
+    tools/ctl/entities/fail_calls.cc
     tools/ctl/entities/import_entities.cc
     tools/ctl/entities/shard_set.cc
     tools/ctl/groups/each_group.cc
@@ -663,6 +669,7 @@ set(troupe_headers
   "actors/entities/leader/incoming_calls.h"
   "actors/entities/leader/outcome_encoder.h"
   "actors/entities/leader/outcome_maker.h"
+  "actors/entities/leader/response_rules.h"
   "actors/entities/leader/row_purge.h"
   "actors/entities/leader/task_evaluation.h"
   "actors/entities/leader/turns.h"
@@ -1031,6 +1038,7 @@ set(troupe_headers
   "actors/protocol/state/digest_maker.h"
   "actors/protocol/state/machine_rules.h"
   "actors/protocol/state/machine_steps.h"
+  "actors/protocol/state/program_fit.h"
   "actors/protocol/state/query_queue.h"
   "actors/protocol/state/seed_replay.h"
   "actors/protocol/state/snapshot_build.h"
@@ -1087,6 +1095,7 @@ set(troupe_headers
   "actors/replicated/open_envelope.h"
   "actors/replicated/protobuf.h"
   "actors/replicated/response_maker.h"
+  "actors/replicated/served_clock.h"
   "actors/replicated/sessions/bundle.h"
   "actors/replicated/sessions/bundle_pacer.h"
   "actors/replicated/sessions/bundle_wrapper.h"
@@ -1123,6 +1132,7 @@ set(troupe_headers
   "actors/replicated/types/enumerators.h"
   "actors/replicated/types/field_names.h"
   "actors/replicated/types/handler_checksum.h"
+  "actors/replicated/types/initial_values.h"
   "actors/replicated/types/inspect_check.h"
   "actors/replicated/types/missing_inspect.h"
   "actors/replicated/types/mistakes.h"

@@ -44,7 +44,7 @@ struct branch {
     return {};
   }
   void on(const troupe::response<credit>& r) {
-    if (!r.result && !r.is_result_lost) cents[r.request.from] += r.request.cents;
+    if (r.outcome() == troupe::call_outcome::refused) cents[r.request.from] += r.request.cents;
   }
 };
 auto inspect(auto& f, open_account& m) { return TROUPE_FIELDS(f, m.name, m.cents); }

@@ -6,7 +6,6 @@ lint_test says when this list must change.
 LONE_HEADERS = [
     "actors/protocol/leader/write_spans.h",
     "actors/protocol/server/advice.h",
-    "actors/protocol/state/commit_notifier.h",
     "storage/offline/sample_refounding.h",
     "storage/on_rocksdb.h",
     "testing/core/member_samples.h",

@@ -4,7 +4,6 @@
 
 #include "actors/protocol/messages/http_error.h"
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/types/response.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -84,15 +83,24 @@ std::string evaluation::idempotent(std::string_view payload, uint64_t window_ms,
   return std::move(h.result);
 }
 
+std::optional<std::string> evaluation::obstacle_to_calls(uint64_t caller) const {
+  if (pauses_calls_) return failure_result(raft_errc::busy, "a backup has paused the calls");
+  if (draft().store().asked().callers().has_space_for(caller)) return std::nullopt;
+  return failure_result(raft_errc::invalid, "the target has too many callers");
+}
+
+std::optional<std::string> evaluation::earlier_result(uint64_t caller, uint64_t id) const {
+  if (const auto found = call_results_.find({caller, id}); found != call_results_.end())
+    return found->second;
+  return draft().store().asked().callers().earlier_result(caller, id);
+}
+
 // Takes the calls in order, and stops at one that has to wait. The calling shard sends again each
 // call that gets no result.
 std::string evaluation::calls(const types_envelope& batch, const translator& to_own,
                               types_envelope answer) {
   constexpr size_t full_answer = 1 << 20;
-  const auto& table = draft().store().asked().callers();
-  if (pauses_calls_) return failure_result(raft_errc::busy, "a backup has paused the calls");
-  if (!table.has_space_for(batch.source))
-    return failure_result(raft_errc::invalid, "the target has too many callers");
+  if (auto why = obstacle_to_calls(batch.source)) return *std::move(why);
   if (batch.messages.empty()) return failure_result(raft_errc::busy, "");
   handled_calls handled{batch.source, batch.messages.front().first};
   used_types result_types;
@@ -103,8 +111,7 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
       batch.target == takes_late_responses && draft().store().sets_calls_aside();
   for (const auto& [id, bytes] : batch.messages) {
     if (maker_.is_entry_full() || result_bytes >= full_answer) break;
-    auto result = table.earlier_result(batch.source, id);
-    if (call_results_.contains({batch.source, id})) result = call_results_.at({batch.source, id});
+    auto result = earlier_result(batch.source, id);
     if (!result) {
       const auto m = address(parse_entry(bytes), to_own);
       if (!m || !may_be_call(*m)) break;
@@ -171,23 +178,25 @@ std::string evaluation::responses(const types_envelope& batch, const translator&
   return {value_follows};
 }
 
-// If the responses do not fit into one entry or time slice, some calls remain. These keep the id by
-// which the target knows their caller, since it may have handled them.
-std::string evaluation::fail_calls(const std::string& target) {
-  uint64_t count = 0;
-  const auto& program = draft().program().description();
-  for (machine_activity::time_slice slice; const auto* call = oldest_call(target); ++count) {
-    if (slice.is_over()) break;
-    const auto sent = parse_entry(call->second).value_or(message_entry{});
-    if (!program.is_late_response(sent.id)) {
-      const auto make = program.calls.at(sent.id).make_failure;
-      if (!respond(make(call->first, sent.body, call_failed_by_operator).value_or(""), {})) break;
+// Only the target knows which calls it has handled. It notes a refusal as the result of each other
+// one, and their courier fetches these results as usual. A response is no call to refuse, and a
+// later result would make it count as handled, so the refusals end there.
+std::string evaluation::refuse_calls(const calls_to_refuse& asked) {
+  if (auto why = obstacle_to_calls(asked.caller)) return *std::move(why);
+  refused_calls done;
+  if (asked.calls.empty()) return result_with(done);
+  handled_calls handled{asked.caller, asked.calls.front().first};
+  const auto refusal = refusal_of_call(raft_errc::invalid, "an operator has failed it");
+  for (const auto& [id, type] : asked.calls) {
+    if (!earlier_result(asked.caller, id)) {
+      if (draft().program().description().is_late_response(type)) break;
+      handled.results.emplace_back(id, type, call_results_[{asked.caller, id}] = refusal);
     }
-    finished_[target] = call->first;
+    ++done.settled;
   }
-  if (count != 0)
-    maker_.add_step(finished_calls{target, finished_[target], oldest_call(target) == nullptr});
-  return result_with(count);
+  done.refused = handled.results.size();
+  maker_.add_step(std::move(handled));
+  return result_with(done);
 }
 
 // An event that keeps failing is due soon or parked, so other timers are not looked at.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -22,7 +23,7 @@ class evaluation {
   // `answer` is the envelope's result, to which it adds those of the calls.
   std::string calls(const types_envelope& batch, const translator& to_own, types_envelope answer);
   std::string responses(const types_envelope& batch, const translator& to_own);
-  std::string fail_calls(const std::string& target);
+  std::string refuse_calls(const calls_to_refuse& asked);
   // Drops the failing event or call with this id, or without an id makes all of them due.
   std::string end_failures(std::optional<uint64_t> dropped);
 
@@ -35,6 +36,8 @@ class evaluation {
   std::optional<addressed_message> address(std::optional<message_entry> entry,
                                            const translator& to_own);
   const std::pair<const uint64_t, std::string>* oldest_call(const std::string& target);
+  std::optional<std::string> obstacle_to_calls(uint64_t caller) const;
+  std::optional<std::string> earlier_result(uint64_t caller, uint64_t id) const;
   handled_message handle_request(const addressed_message& m);
   void note_if_set_aside(uint64_t id, std::string_view call);
   bool respond(std::string_view entry, const translator& to_own);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "actors/replicated/types/response.h"
 #include "proto/check.h"
@@ -10,23 +11,28 @@
 namespace troupe::entity_detail {
 namespace {
 
-// The calling entity can tell by this text that the error is not the handler's.
+// The code outcome_unknown would tell the sender that its call may have taken effect.
 std::string result_for_caller(const handled_message& h) {
-  if (!h.is_refused())
-    return h.result.size() <= call_table::max_entry_bytes ? h.result : caller_table::lost_result();
-  return error_result(make_error(code_of(h.error, raft_errc::invalid),
-                                 absl::StrCat(absl::StripPrefix(call_refused_by_target, "raft: "),
-                                              absl::StripPrefix(to_text(h.error), "raft: "))));
+  if (!h.error) {
+    if (h.result.size() <= call_table::max_entry_bytes) return h.result;
+    return error_result(
+        make_error(raft_errc::outcome_unknown,
+                   std::string(absl::StripPrefix(call_result_too_large, "raft: "))));
+  }
+  const bool fits = h.result.size() <= call_table::max_entry_bytes;
+  if (!h.is_refused() && fits && !(h.error == raft_errc::outcome_unknown)) return h.result;
+  const auto code = code_of(h.error, raft_errc::invalid);
+  return refusal_of_call(code == raft_errc::outcome_unknown ? raft_errc::invalid : code,
+                         codec::bare_text_of_error(to_text(h.error)).substr(0, max_error_bytes));
 }
 
-// A limit or a lack of memory is no verdict of the handler. It ends the call only if the sender has
-// a handler that learns of it.
+// A refusal ends a call only if its sender learns of it, or has said that it need not.
 bool ends_call(const shard_program& program, const addressed_message& m, const handled_message& h) {
   using why = handled_message::cause;
-  if (!h.error || (h.has_failed_by(why::handler) && !h.lacks_memory)) return true;
-  if (!h.has_failed_by(why::limit) && !h.lacks_memory) return false;
+  if (!h.error) return true;
+  if (!h.has_failed_by(why::handler) && !h.has_failed_by(why::limit)) return false;
   const auto response = program.description().calls.at(m.entry.id).response;
-  return program.messages().at(response).handlers.contains(m.from.type);
+  return m.is_notification || program.messages().at(response).handlers.contains(m.from.type);
 }
 
 std::optional<std::string> response_for(const shard_program& program, uint64_t id,
@@ -38,6 +44,11 @@ std::optional<std::string> response_for(const shard_program& program, uint64_t i
 
 }  // namespace
 
+std::string refusal_of_call(raft_errc code, const std::string& why) {
+  return error_result(
+      make_error(code, absl::StrCat(absl::StripPrefix(call_refused_by_target, "raft: "), why)));
+}
+
 // The memory limit spares calls, since their senders have acted on them already.
 incoming_calls::answer incoming_calls::take(uint64_t id, const addressed_message& m,
                                             bool may_respond_late) {
@@ -46,6 +57,8 @@ incoming_calls::answer incoming_calls::take(uint64_t id, const addressed_message
     if (store_.logs_attempts()) maker_.add_step(late_response_step{m.to, m.id});
     return {std::string(no_response_result)};
   }
+  // A member before version 7 would take the sender of a notification for another entity.
+  may_respond_late &= !m.is_notification || store_.has_notifications();
   if (must_stay_behind({m.to, m.from})) {
     if (may_respond_late) return set_aside(id, m, nullptr);
     return {error_result(make_error(raft_errc::busy, "an earlier call is set aside")), false};
@@ -161,7 +174,8 @@ uint64_t incoming_calls::drop(uint64_t agenda_id) {
   const auto make = store_.program().description().calls.at(m.entry.id).make_failure;
   handled_message h{{m.to}};
   admit_with_response(h, m,
-                      make(table_.all().at(agenda_id).id, m.entry.body, call_failed_by_operator));
+                      make(table_.all().at(agenda_id).id, m.entry.body, call_dropped_by_operator,
+                           /*is_result_lost=*/false));
   if (h.error) return 0;
   finish(agenda_id);
   return 1;

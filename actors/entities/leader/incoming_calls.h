@@ -1,8 +1,9 @@
 // Handles the calls that reach a shard, for one evaluation.
 //
-// Only a verdict that reaches its sender ends a call. Without one, the shard sets the call aside:
-// it keeps the call and the later ones between the same two entities, and the calling shard goes on
-// with the rest. The response then travels as a call of its own.
+// A call ends when it is handled, or with a refusal that reaches a handler of its sender. Otherwise
+// the shard sets the call aside: it keeps the call and the later ones between the same two
+// entities, and the calling shard goes on with the rest. The response then travels as a call of its
+// own.
 #pragma once
 
 #include <optional>
@@ -10,8 +11,12 @@
 #include <string>
 
 #include "actors/entities/leader/outcome_maker.h"
+#include "actors/protocol/messages/errors.h"
 
 namespace troupe::entity_detail {
+
+// The result of a call that Troupe refuses, and not its handler.
+std::string refusal_of_call(raft_errc code, const std::string& why);
 
 class incoming_calls {
  public:

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/leader/response_rules.h"
 #include "actors/entities/replica/row_tables.h"
 #include "actors/entities/replica/state_patch.h"
 #include "actors/protocol/recorder/machine_activity.h"
@@ -55,8 +56,7 @@ std::string key_of_owner(const shard_program& program, const entity_id& entity_o
 }
 
 handled_message unhandled(const addressed_message& m, handled_message::cause by, caf::error why) {
-  handled_message h{{m.to}};
-  if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id};
+  auto h = without_effect(m);
   h.fail(by, std::move(why));
   return h;
 }
@@ -93,7 +93,9 @@ handled_message run_unless_suspect(const shard_draft& shard, const addressed_mes
   for (const auto type : {m.entry.id, m.type->twin})
     if (auto hold = machine_activity::hold_back(type); !hold.empty())
       return unhandled(m, why::held, make_error(raft_errc::busy, std::move(hold)));
-  if (auto ran = run_handler(shard, shard, m)) return *std::move(ran);
+  auto ran =
+      m.is(entity_message::kind::response) ? run_response(shard, m) : run_handler(shard, shard, m);
+  if (ran) return *std::move(ran);
   return unhandled(m, why::limit, make_error(raft_errc::invalid, "the message cannot be decoded"));
 }
 
@@ -127,14 +129,14 @@ handled_message outcome_maker::run_and_admit(const addressed_message& m, uint64_
   return h;
 }
 
-// A result that makes its entity too large would do so at each retry. So the entity gets the
-// response without it. An error is never replaced, since it says that the call had no effect.
+// A result that makes its entity too large would do so at each retry. So the entity learns
+// only that its call or task was handled.
 handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired) {
   auto h = run_and_admit(m, fired);
   const bool is_too_large =
       h.has_failed_by(handled_message::cause::limit) && h.error == raft_errc::too_large;
   if (!is_too_large || !m.is(entity_message::kind::response) ||
-      !m.type->error_in(m.entry.body).empty())
+      !m.type->end_in(m.entry.body).has_result)
     return h;
   const auto& program = draft_.program();
   const auto entry = program.description().lose_result.at(m.entry.id)(m.entry.body).value_or("");

@@ -100,7 +100,9 @@ void shard_evaluator::add_replacement(evaluations& p, std::string_view command, 
 std::optional<std::string> shard_evaluator::evaluate_own(evaluations& p, const own_entry& entry) {
   if (const auto what = shard_request_in(entry)) return evaluate_command(p, *what, entry);
   if (const auto* pause = entry.as<own_request::pause_calls>()) p.messages.on_pause(pause->ms != 0);
-  if (entry.is<own_request::fail_calls>()) return p.messages.fail_calls(std::string(entry.payload));
+  if (entry.is<own_request::fail_calls>())
+    return error_result(make_error(
+        raft_errc::invalid, "only its target can fail a call of an entity; use a newer ctl"));
   if (!entry.has_envelope() ||
       !envelope_.open(entry, store_.program().description().types, store_.founding()))
     return std::nullopt;
@@ -124,6 +126,8 @@ std::optional<std::string> shard_evaluator::evaluate_command(evaluations& p, sha
       return p.messages.end_failures(std::nullopt);
     case shard_request::drop_failure:
       return p.messages.end_failures(field);
+    case shard_request::refuse_calls:
+      return p.messages.refuse_calls(payload_of<calls_to_refuse>(entry));
     case shard_request::task_results:
       return p.tasks.take_reports(payload_of<task_reports>(entry));
     case shard_request::task_attempts:

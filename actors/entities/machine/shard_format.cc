@@ -24,6 +24,8 @@ std::string_view privileged_name(shard_request what, uint64_t field) {
       return "retry-failures";
     case shard_request::drop_failure:
       return "drop-failure";
+    case shard_request::refuse_calls:
+      return "fail-calls";
     case shard_request::set_aside_calls:
       return "failures";
     case shard_request::entity:

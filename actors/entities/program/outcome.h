@@ -94,7 +94,7 @@ struct handled_calls {
 struct finished_calls {
   std::string target;
   uint64_t up_to = 0;
-  bool are_abandoned = false;  // by an operator
+  bool are_abandoned = false;  // by an operator; only in logs of releases up to 0.7.0
 
   friend auto inspect(auto& f, finished_calls& c) { return f(c.target, c.up_to, c.are_abandoned); }
 };

@@ -4,6 +4,7 @@
 
 #include <compare>
 #include <string>
+#include <utility>
 
 #include <absl/strings/str_cat.h>
 
@@ -20,7 +21,11 @@ struct entity_id {
   friend auto inspect(auto& f, entity_id& e) { return TROUPE_FIELDS(f, e.type, e.key); }
 };
 
-// From a client, or as the call of another entity.
+// The `caller` of a notification has the complement of its type, so that notifications need no
+// wrappers of their own. That needs cluster version 7.
+inline entity_id as_notifier(entity_id sender) { return {~sender.type, std::move(sender.key)}; }
+
+// From a client, or as the call or notification of another entity.
 template <class E, class M>
 struct request_to {
   static std::string make_log_name() {

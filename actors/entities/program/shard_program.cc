@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "actors/replicated/types/initial_values.h"
+#include "proto/check.h"
 
 namespace troupe::entity_detail {
 
@@ -34,6 +35,7 @@ void shard_program::add_type(entity_type type) {
     description_.types.public_forms.value()[id_of_name(type.name + listing_suffix)] =
         type.collection->form;
   const auto id = type_ids_.emplace_back(id_of_name(type.name));
+  TROUPE_CHECK(!types_.contains(~id), "the sender of a notification is no type of the program");
   types_[id] = std::move(type);
   // A type that has `migrate` and no `versions` relies on those of the other types.
   for (const auto entity : type_ids_) {
@@ -98,7 +100,11 @@ std::optional<addressed_message> shard_program::address(const message_entry& ent
   } else if (!m.is(kind::listing)) {
     static_cast<void>(fields(m.to.key, m.from.type, m.from.key));
   }
-  return fields.failure() == nullptr ? std::optional(std::move(m)) : std::nullopt;
+  if (fields.failure() != nullptr) return std::nullopt;
+  auto& sender = m.is(kind::response) ? m.to : m.from;
+  m.is_notification = !sender.key.empty() && types_.contains(~sender.type);
+  if (m.is_notification) sender.type = ~sender.type;
+  return m;
 }
 
 std::optional<addressed_message> shard_program::address(std::string_view entry) const {
@@ -108,9 +114,10 @@ std::optional<addressed_message> shard_program::address(std::string_view entry) 
 
 std::string_view addressed_message::wrapped() const {
   using kind = entity_message::kind;
-  const auto before = is(kind::timer)  ? prefix_of_timer(to.key, id)
-                      : is(kind::task) ? prefix_of_task(from.key, to)
-                                       : prefix_of_request(to.key, from);
+  const auto before = is(kind::timer) ? prefix_of_timer(to.key, id)
+                      : is(kind::task)
+                          ? prefix_of_task(from.key, to)
+                          : prefix_of_request(to.key, is_notification ? as_notifier(from) : from);
   return entry.body.substr(before.size());
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "../../replicated/description_builder.h"
+#include "../../replicated/types/response.h"
 #include "../../replicated/types/value_size.h"
 #include "shard_messages.h"
 
@@ -71,6 +72,13 @@ struct entity_handler {
   bool is_listed = true;  // false for a response that `responses` lacks, which 0.5.0 ignored
 };
 
+// What a response says, without its request and result.
+struct call_end {
+  call_outcome outcome = call_outcome::handled;
+  bool has_result = false, is_of_task = false;
+  std::string error = {};
+};
+
 // One of the wrappers in shard_messages.h, or the response to one.
 struct entity_message {
   enum class kind : uint8_t { write, read, listing, timer, response, task };
@@ -78,7 +86,9 @@ struct entity_message {
   kind what = kind::write;
   type_hash entity = 0;                               // for a response, the one that was called
   std::map<type_hash, entity_handler> handlers = {};  // by the type of entity
-  std::string (*error_in)(std::string_view body) = nullptr;  // of a response that has failed
+  // These two are only for a response.
+  std::map<type_hash, entity_handler> unanswered_handlers = {};
+  call_end (*end_in)(std::string_view body) = nullptr;
   parsed_schema schema = {};
   codec::schema wrapped = {};  // of the program's message; not for a response
   type_hash task = 0;          // of a task: the id of its type without the wrapper
@@ -92,6 +102,7 @@ struct addressed_message {
   message_entry entry{};
   entity_id to = {}, from = {};  // the sender's key is empty for a client and a timer
   uint64_t id = 0;               // of a timer, or of the call that a response answers
+  bool is_notification = false;  // or the response to one
 
   bool is(entity_message::kind what) const { return type->what == what; }
   bool is_event() const {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/replicated/types/own_request.h"
@@ -30,6 +31,7 @@ enum class shard_request : uint8_t {
   import_lines = 35,    // with lines of JSON; returns an import_result
   freeze = 36,          // thaws if the request's field is 0
   task_attempts = 38,   // with attempt_changes; returns an attempt_receipt
+  refuse_calls = 41,    // with calls_to_refuse; returns refused_calls
 
   // -- queries --
   entity = 24,           // with the name of a type and a key, for the entity as JSON
@@ -59,13 +61,34 @@ inline bool is_shard_command(const own_entry& entry) {
   const auto what = shard_request_in(entry);
   return what == outcomes || what == retry_failures || what == drop_failure ||
          what == task_results || what == retry_tasks || what == fail_task || what == import_lines ||
-         what == freeze || what == task_attempts;
+         what == freeze || what == task_attempts || what == refuse_calls;
 }
 // A malformed payload asks for nothing.
 template <class T>
 T payload_of(const own_entry& entry) {
   return codec::decode<T>(entry.payload).value_or(T());
 }
+
+// -- calls --
+
+// The oldest calls that wait at another shard, as in call_batches::batch.
+struct calls_to_refuse {
+  static calls_to_refuse of(const auto& batch) {
+    calls_to_refuse made{batch.caller};
+    for (const auto& [id, entry] : batch.calls) made.calls.emplace_back(id, type_of_entry(entry));
+    return made;
+  }
+
+  uint64_t caller = 0;
+  std::vector<std::pair<uint64_t, type_hash>> calls = {};  // the id and the type of each
+  friend auto inspect(auto& f, calls_to_refuse& c) { return f(c.caller, c.calls); }
+};
+
+struct refused_calls {
+  uint64_t settled = 0;  // so many of the first calls have their result now
+  uint64_t refused = 0;  // the others among them had it before
+  friend auto inspect(auto& f, refused_calls& r) { return f(r.settled, r.refused); }
+};
 
 // -- tasks --
 

@@ -19,7 +19,9 @@ bool is_ignored(const addressed_message& m) {
 
 // The outcome has no event, so a response that has lost its handler goes on showing as failing.
 std::optional<handled_message> ignore(const addressed_message& response) {
-  log_unhandled_error(response);
+  if (const auto end = response.type->end_in(response.entry.body); !end.has_result)
+    log_failure(response.to.key, "has no handler for the error of its call",
+                response.from.key + ": " + end.error);
   return handled_message{{response.to}};
 }
 

@@ -32,7 +32,7 @@ bool run_guarded(const shard_draft& shard, const effect_limits& limits, const ad
   std::optional<std::string> state;
   entity_write w(shard, limits, m, state, h);
   try {
-    auto loaded = shard.load(m.to);
+    auto loaded = w.is_for_earlier_entity() ? std::optional<std::string>() : shard.load(m.to);
     if (!loaded.ok()) {
       h.fail(cause::limit, make_error(raft_errc::invalid, std::string(loaded.status().message())));
       return true;
@@ -51,7 +51,18 @@ bool run_guarded(const shard_draft& shard, const effect_limits& limits, const ad
   return true;
 }
 
+std::optional<entity_id> erased_receiver_of(const shard_draft& shard, const addressed_message& m) {
+  if (!m.is(entity_message::kind::response) || !shard.is_earlier(m.to, m.id)) return std::nullopt;
+  return entity_id{m.to.type, ""};
+}
+
 }  // namespace
+
+handled_message without_effect(const addressed_message& m) {
+  handled_message h{{m.to}};
+  if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id};
+  return h;
+}
 
 // No later handler could run on a state that cannot be loaded, not even to erase it.
 caf::error check_state(const entity_type& type, std::string_view state) {
@@ -80,7 +91,7 @@ void handled_message::fail(cause by, caf::error why) {
 
 std::optional<handled_message> run_handler(const shard_draft& shard, const effect_limits& limits,
                                            const addressed_message& m) {
-  handled_message h{{m.to}};
+  auto h = without_effect(m);
   if (m.is(entity_message::kind::task)) return std::nullopt;
   if (m.is(entity_message::kind::listing)) {
     const auto what = codec::decode_stored<list_entities>(m.entry.body);
@@ -89,20 +100,21 @@ std::optional<handled_message> run_handler(const shard_draft& shard, const effec
     if (!h.error) h.result = result_with(shard.store().list(m.to.type, *what));
     return h;
   }
-  if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id};
   const auto handler = m.type->handlers.find(m.to.type);
-  if (handler == m.type->handlers.end()) {
-    TROUPE_CHECK(m.is(entity_message::kind::response), "each request and timer has a handler");
-    log_unhandled_error(m);
-    return h;
-  }
+  TROUPE_CHECK(handler != m.type->handlers.end(), "each request and timer has a handler");
   if (!m.is_event())
     h.fail(cause::limit,
            check_own_key(m.to.key, shard.store().group(), shard.program().shard_count()));
   if (!h.error) h.fail(cause::rollout, check_since_version(shard, m));
-  if (h.error) return h;
+  return h.error ? std::move(h) : run_handler(shard, limits, m, handler->second);
+}
+
+std::optional<handled_message> run_handler(const shard_draft& shard, const effect_limits& limits,
+                                           const addressed_message& m,
+                                           const entity_handler& handler) {
+  auto h = without_effect(m);
   const auto began = std::chrono::steady_clock::now();
-  if (!run_guarded(shard, limits, m, handler->second, h)) return std::nullopt;
+  if (!run_guarded(shard, limits, m, handler, h)) return std::nullopt;
   shard.store().metrics().count_handler(m.entry.id, m.to.type,
                                         std::chrono::steady_clock::now() - began,
                                         h.has_failed_by(cause::handler) || h.is_refused());
@@ -118,12 +130,6 @@ bool run_read(const shard_store& store, log_time now, const message_entry& entry
   auto h = run_handler(draft, draft, *m);
   if (h) result = std::move(h->result);
   return h.has_value();
-}
-
-void log_unhandled_error(const addressed_message& response) {
-  if (const auto error = response.type->error_in(response.entry.body); !error.empty())
-    log_failure(response.to.key, "has no handler for the error of its call or task",
-                response.from.key + ": " + error);
 }
 
 // A call that is shorter than `bytes_per_call` reaches no limit, so it is not decoded, and counts
@@ -172,12 +178,21 @@ void retry_later(const shard_draft& shard, const addressed_message& m, handled_m
 
 // -- entity_write ---------------------------------------------------------------------------------
 
+entity_write::entity_write(const shard_draft& shard, const effect_limits& limits,
+                           const addressed_message& m, const std::optional<std::string>& state,
+                           handled_message& into)
+    : shard_(shard),
+      limits_(limits),
+      message_(m),
+      state_(state),
+      made_(into),
+      erased_(erased_receiver_of(shard, m)) {}
+
 const shard_program& entity_write::program() const { return shard_.program(); }
 log_time entity_write::now() const { return shard_.now(); }
 std::chrono::milliseconds entity_write::calendar_time() const { return shard_.calendar_time(); }
 uint64_t entity_write::version() const { return shard_.store().version_of(self().type); }
 uint64_t entity_write::type_version() const { return shard_.store().own_version_of(self().type); }
-bool entity_write::is_of_earlier_entity(uint64_t id) const { return shard_.is_earlier(self(), id); }
 uint64_t entity_write::next_id() const {
   return shard_.last_id() + made_.outcome.effects.size() + 1;
 }
@@ -205,6 +220,12 @@ uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_
     refuse(make_error(raft_errc::busy, "too many calls wait for " + target_of(queue)),
            shard_.has_stalled(queue) ? cause::stalled_queue : cause::full_queue);
   return hold({.queue = queue, .entry = std::move(entry)}, is_readable);
+}
+
+entity_id entity_write::notifier() {
+  if (!shard_.store().has_notifications())
+    refuse(rollout_error("notifications require cluster version 7"), cause::rollout);
+  return as_notifier(self());
 }
 
 // A UUID of version 8. The founding id and the time keep a restored shard from using one again.
@@ -250,8 +271,8 @@ void entity_write::refuse(caf::error why, cause by) {
 bool entity_write::cancel_timer(uint64_t id) {
   const auto first_held = shard_.last_id() + 1;
   const bool is_held = id >= first_held && id < next_id();
-  const bool is_own_timer =
-      is_held ? made_.outcome.effects[id - first_held].is_timer() : shard_.has_timer(self(), id);
+  const bool is_own_timer = is_held ? made_.outcome.effects[id - first_held].is_timer()
+                                    : !is_for_earlier_entity() && shard_.has_timer(self(), id);
   const bool is_firing = id == message_.id;
   return is_own_timer && !is_firing && cancelled_.insert(id).second;
 }
@@ -262,17 +283,20 @@ bool entity_write::cancel(uint64_t id) {
   return !found.empty() && made_.cancelled_tasks.insert(found.begin()->second).second;
 }
 
-// An earlier entity of this key may have left a task on purpose, such as a refund.
 size_t entity_write::cancel_tasks() {
   const auto before = made_.cancelled_tasks.size();
   for (const auto& [id, agenda_id] : pending_tasks(0, UINT64_MAX))
-    if (!is_of_earlier_entity(id)) made_.cancelled_tasks.insert(agenda_id);
+    made_.cancelled_tasks.insert(agenda_id);
   return made_.cancelled_tasks.size() - before;
 }
 
-// As task_draft::pending_of, with those of this write.
+// As task_draft::pending_of, with those of this write. It leaves out those of the key's other
+// entities: an earlier one may have left a task on purpose, such as a refund.
 std::map<uint64_t, uint64_t> entity_write::pending_tasks(uint64_t first, uint64_t last) const {
   auto found = shard_.tasks().pending_of(self(), first, last);
+  std::erase_if(found, [this](const auto& task) {
+    return shard_.is_earlier(self(), task.first) != is_for_earlier_entity();
+  });
   const auto first_held = shard_.last_id() + 1;
   for (auto id = std::max(first, first_held); id <= last && id < next_id(); ++id)
     if (made_.outcome.effects[id - first_held].is_job()) found[id] = id;
@@ -285,6 +309,7 @@ void entity_write::fail(const caf::error& why) {
 
 void entity_write::finish(std::string state) {
   if (refusal_) return made_.fail(refused_by_, refusal_);
+  if (is_for_earlier_entity()) return finish_for_earlier_entity(state);
   auto& outcome = made_.outcome;
   if (erases_) {
     outcome.state = {state_change::kind::erased};
@@ -299,6 +324,16 @@ void entity_write::finish(std::string state) {
   if (needs_no_storage && !type.has_variable_initial_state) return;
   outcome.state = {state_change::kind::whole, std::move(state)};
   made_.fail(cause::limit, check_state(type, outcome.state.bytes));
+}
+
+// Only the calls and tasks remain. The timers have taken ids, so they are added and cancelled.
+void entity_write::finish_for_earlier_entity(const std::string& state) {
+  auto& outcome = made_.outcome;
+  for (auto id = shard_.last_id(); const auto& effect : outcome.effects)
+    if (++id; effect.is_timer()) outcome.cancelled.push_back(id);
+  made_.has_discarded_changes = !erases_ && (state != program().at(self().type).new_state() ||
+                                             !rows_.changes().records.empty() ||
+                                             outcome.cancelled.size() > cancelled_.size());
 }
 
 }  // namespace troupe::entity_detail

@@ -62,7 +62,11 @@ struct handled_message {
   bool lacks_memory = false;  // the handler's error is std::bad_alloc
   row_changes rows = {};
   uint64_t window_ms = 0;  // as in outcome_maker::open_window
+  bool has_discarded_changes = false;  // of an entity that was erased
 };
+
+// An outcome that changes nothing but ends the timer or response, if `m` is one.
+handled_message without_effect(const addressed_message& m);
 
 // No error if the state or row is within the limits.
 caf::error check_state(const entity_type& type, std::string_view state);
@@ -70,11 +74,13 @@ caf::error check_state(const entity_type& type, std::string_view state);
 // Returns nullopt if this program cannot decode the message.
 std::optional<handled_message> run_handler(const shard_draft& shard, const effect_limits& limits,
                                            const addressed_message& m);
+// The same with this handler, for a message that has passed the checks of its key and version.
+std::optional<handled_message> run_handler(const shard_draft& shard, const effect_limits& limits,
+                                           const addressed_message& m,
+                                           const entity_handler& handler);
 // As erased_state::read. `now` is the time for the handler.
 bool run_read(const shard_store& store, log_time now, const message_entry& entry,
               std::string& result);
-// For a response that its entity has no handler for.
-void log_unhandled_error(const addressed_message& response);
 // The size by which a call counts against the limits.
 size_t counted_size_of_call(const shard_program& program, std::string_view entry);
 // Whether this is the error of work that was doubted.
@@ -104,10 +110,9 @@ class entity_write {
 
   // All arguments must outlive it.
   entity_write(const shard_draft& shard, const effect_limits& limits, const addressed_message& m,
-               const std::optional<std::string>& state, handled_message& into)
-      : shard_(shard), limits_(limits), message_(m), state_(state), made_(into) {}
+               const std::optional<std::string>& state, handled_message& into);
 
-  // Nothing if the key is not stored.
+  // Nothing if the key is not stored, or the entity was erased.
   const std::optional<std::string>& state() const { return state_; }
   const entity_id& self() const { return message_.to; }
   const std::string& sender() const { return message_.from.key; }
@@ -120,8 +125,9 @@ class entity_write {
   std::chrono::milliseconds calendar_time() const;
   uint64_t version() const;
   uint64_t type_version() const;
-  // Whether the call or task with this id was made by an entity of this key that was erased.
-  bool is_of_earlier_entity(uint64_t id) const;
+  // Whether this is a response to an entity that was erased. The key may have a new entity by now,
+  // which the handler can neither see nor change.
+  bool is_for_earlier_entity() const { return erased_.has_value(); }
   // A read counts against a limit, so this is not const.
   row_write& rows() const { return rows_; }
 
@@ -132,6 +138,8 @@ class entity_write {
   // `is_readable` says whether the entry could be decoded again.
   uint64_t add_timer(timer_delay delay, std::string entry, bool is_readable);
   uint64_t add_call(const entity_id& to, std::string entry, bool is_readable);
+  // The `caller` of a notification.
+  entity_id notifier();
   // What the worker of the next task gets as its id.
   std::string next_task_id() const;
   uint64_t add_task(std::string entry, bool is_readable);
@@ -148,6 +156,7 @@ class entity_write {
   void finish(std::string state);
 
  private:
+  void finish_for_earlier_entity(const std::string& state);
   caf::error check_callee(const entity_id& to) const;
   bool cancel_timer(uint64_t id);
   std::map<uint64_t, uint64_t> pending_tasks(uint64_t first, uint64_t last) const;
@@ -159,7 +168,8 @@ class entity_write {
   const addressed_message& message_;
   const std::optional<std::string>& state_;
   handled_message& made_;
-  mutable row_write rows_{shard_, message_.to};
+  const std::optional<entity_id> erased_;  // has the empty key, which has no rows
+  mutable row_write rows_{shard_, erased_ ? *erased_ : message_.to};
   std::set<uint64_t> cancelled_;
   uint64_t held_calls_ = 0;
   bool erases_ = false;

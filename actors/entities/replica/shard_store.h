@@ -96,6 +96,7 @@ class shard_store {
   bool sets_calls_aside() const { return cluster_ >= cluster_version::set_aside_calls; }
   bool logs_attempts() const { return cluster_ >= cluster_version::task_attempts; }
   bool logs_rows() const { return cluster_ >= cluster_version::entity_rows; }
+  bool has_notifications() const { return cluster_ >= cluster_version::call_outcomes; }
   const change_ring& recent_changes() const { return recent_changes_; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.

@@ -54,7 +54,8 @@ struct actor_description {
     std::optional<std::string> (*make_response)(uint64_t id, std::string_view request,
                                                 std::string_view result) = nullptr;
     std::optional<std::string> (*make_failure)(uint64_t id, std::string_view request,
-                                               std::string_view error) = nullptr;
+                                               std::string_view error,
+                                               bool is_result_lost) = nullptr;
   };
   std::map<type_hash, call> calls = {};
   // For each type of response: makes the entry of the same response with a lost result.

@@ -77,7 +77,7 @@ using any =
     std::variant<known_messages, outputs, acknowledge, description, types, refused, pending_calls,
                  calls, responses, news, report, decision, last_decision, requirements, name_life,
                  waiting_calls, fail_calls, pause_calls, failures, idempotent, other>;
-// What the log stores for each of these but the last. The gaps, and the numbers up to 40, are those
+// What the log stores for each of these but the last. The gaps, and the numbers up to 41, are those
 // of entities/program/shard_requests.h.
 inline constexpr std::array<uint8_t, std::variant_size_v<any> - 1> numbers{
     0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 21, 25};

@@ -25,29 +25,47 @@ void response_of_void() {
 
 }  // namespace codec
 
-// How response::error begins if Troupe has failed the call. Logs have these texts, so they never
-// change.
+// The errors with which Troupe ends a call or a task. Logs have these texts, so they never change.
+inline constexpr char call_refused_by_target[] = "raft: the call is refused: ";  // and a reason
+inline constexpr char call_dropped_by_operator[] =
+    "raft: the call is refused: an operator has dropped it";
 inline constexpr char call_failed_by_operator[] = "an operator has failed the call";
-inline constexpr char call_refused_by_target[] = "raft: the call is refused: ";
+inline constexpr char call_result_too_large[] = "raft: the result is too large";
 inline constexpr char task_cancelled[] = "the task was cancelled";
 inline constexpr char task_cancelled_in_time[] = "the task was cancelled before it began";
 
-// What another replicated actor has answered to effects::call. `Result` is the value that its
-// handler returns; the default is for one that returns nothing.
+// What has become of a call or a task.
+enum class call_outcome : uint8_t {
+  handled,  // it has taken effect
+  refused,  // it has had no effect, and never will
+  unknown,  // it may have taken effect, or still may
+};
+
+// What the target of a call or the worker of a task has answered. `Result` is the value that it
+// returns; the default is for one that returns nothing.
 template <class Request, class Result = std::monostate>
 struct response {
   using response_to = Request;
 
-  uint64_t id = 0;  // as `call` returned it
+  uint64_t id = 0;  // as `call` or `run` returned it
   Request request{};
   std::optional<Result> result = {};
   std::string error = {};  // if there is no result: the error, as to_text prints it
-  // The target has handled the call, but its result was too large, unreadable, or no longer kept.
+  // The result was too large, unreadable or no longer kept, or an operator has given up on it. An
+  // entity gets such an end of a call as `unanswered` instead.
   bool is_result_lost = false;
-  // Only for entities: the one that has made the call or run the task was erased since. The key may
-  // have a new entity by now, which has not asked for this response.
+  // Only for entities: the one that has made the call or run the task was erased since. Its handler
+  // runs on a new struct, and only the calls and tasks that it starts take effect.
   bool is_for_earlier_entity = false;
+  bool is_of_task = false;
 
+  call_outcome outcome() const {
+    using enum call_outcome;
+    if (result) return handled;
+    if (is_result_lost) return is_of_task || error == call_result_too_large ? handled : unknown;
+    if (is_of_task) return may_have_run() ? unknown : refused;
+    return error == call_failed_by_operator ? unknown : refused;
+  }
   // The error as its handler or worker has worded it, such as the `what()` of an exception.
   std::string error_text() const { return codec::bare_text_of_error(error); }
   // Whether the entity has cancelled this task.
@@ -63,9 +81,19 @@ struct response {
   }
 
   friend auto inspect(auto& f, response& r) {
-    TROUPE_TRANSIENT(f, r.is_for_earlier_entity);
+    TROUPE_TRANSIENT(f, r.is_for_earlier_entity, r.is_of_task);
     return f(r.id, r.request, r.result, r.error, r.is_result_lost);
   }
+};
+
+// What an entity gets in place of a response if it can learn neither the result of its call nor a
+// refusal. So a response to a call that has no result is always a refusal.
+template <class Request>
+struct unanswered {
+  uint64_t id = 0;
+  Request request{};
+  call_outcome outcome = call_outcome::unknown;  // never `refused`
+  bool is_for_earlier_entity = false;            // as in a response
 };
 
 // It has all members, so that the assertion is the only error.

@@ -13,19 +13,20 @@ namespace troupe::tools {
 namespace {
 
 // Any other machine would take the library's entries for commands of its own.
-absl::Status check_has_calls(session& s) {
+absl::StatusOr<program_types> types_of_actor(session& s) {
   const auto leader = ask_until(
       s, [&] { return status_of_leader(s); }, [](const auto& found) { return found.has_value(); });
   if (!leader) return absl::UnavailableError(no_status);
-  const auto types = program_types::parse(leader->machine.description);
+  auto types = program_types::parse(leader->machine.description);
   if (!types) return absl::FailedPreconditionError("the cluster runs no replicated actor");
-  return types->supported < cluster_version::lives ? absl::FailedPreconditionError(unknown_request)
-                                                   : absl::OkStatus();
+  if (types->supported < cluster_version::lives)
+    return absl::FailedPreconditionError(unknown_request);
+  return *std::move(types);
 }
 
 template <class Result>
 absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
-  TROUPE_TRY(check_has_calls(s));
+  TROUPE_TRY(types_of_actor(s).status());
   const auto answer = ask_for_outcome(s, read{{}, only(query)});
   if (answer && answer->code == raft_errc::not_allowed)
     return absl::PermissionDeniedError("only an operator's certificate may do that");
@@ -39,7 +40,7 @@ absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
 command_result write_to_actor(session& s, const own_entry& request, const char* listing,
                               const char* if_unknown,
                               const std::function<command_result(uint64_t)>& on_count) {
-  TROUPE_TRY(check_has_calls(s));
+  TROUPE_TRY(types_of_actor(s).status());
   const auto answer = ask_for_outcome(s, propose{{}, only(request)});
   if (!answer || answer->code == raft_errc::outcome_unknown)
     return say(unknown,
@@ -69,25 +70,19 @@ command_result list_calls(session& s) {
   return print_result(s.chosen, {{"targets", targets}}, text);
 }
 
-// A shard fails only as many calls at a time as it has time to handle responses.
+// The target of a replicated actor may not exist, so the caller gives up on its calls by itself.
 command_result fail_calls(session& s, const std::string& target) {
   TROUPE_TRY_LET(auto waiting, read_from_actor<call_backlogs>(s, {own_request::waiting_calls{}}));
-  uint64_t failed = 0;
-  bool has_more = true;
-  const auto add = [&](uint64_t count) {
-    failed += count;
-    has_more = count != 0 && failed < waiting[target].calls;
-    return done;
-  };
-  while (has_more) {
-    auto step =
-        write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, add);
-    if (!step.ok() || *step != done) return step;
-  }
-  if (failed == 0)
+  if (!waiting.contains(target))
     return say(refused, absl::StrCat("no call waits for ", absl::CHexEscape(target)));
-  return print_result(s.chosen, {{"target", target}, {"failed", failed}},
-                      absl::StrCat(failed, failed == 1 ? " call has" : " calls have", " failed\n"));
+  TROUPE_TRY_LET(const auto types, types_of_actor(s));
+  if (!types.entities.empty()) return fail_calls_of_shard(s, target, waiting[target].calls);
+  const auto report = [&](uint64_t failed) {
+    return print_result(
+        s.chosen, {{"target", target}, {"failed", failed}},
+        absl::StrCat(failed, failed == 1 ? " call has" : " calls have", " failed\n"));
+  };
+  return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, report);
 }
 
 absl::StatusOr<action> parse_fail_calls(words args) {
@@ -169,7 +164,8 @@ absl::StatusOr<action> parse_drop_failure(words args) {
 std::span<const command> call_commands() {
   static constexpr command all[] = {
       {"calls", just<list_calls>, "lists the targets for which a replicated actor's calls wait"},
-      {"fail-calls TARGET", parse_fail_calls, "answers all calls to that target with an error"},
+      {"fail-calls TARGET", parse_fail_calls,
+       "ends the calls that wait for that target with an error"},
       {"failures", just<list_failures>,
        "lists the entities' timers, responses and calls that keep failing"},
       {"retry-failures", just<retry_failures>, "runs their handlers again now"},

@@ -89,6 +89,7 @@ std::span<const command> offline_commands();
 
 // Commands of those groups that have a file of their own.
 exit_code watch(session& s);
+command_result fail_calls_of_shard(session& s, const std::string& target, uint64_t waiting);
 absl::StatusOr<action> parse_import(words args);
 command_result trace_requests(words args, const choices& chosen);
 

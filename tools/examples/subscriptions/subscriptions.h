@@ -42,7 +42,7 @@ struct subscription {
     fx.call<account>(fx.key(), debit{100});
   }
   void on(const troupe::response<debit, int64_t>& r, effects& fx) {
-    is_active = r.result || r.is_result_lost;
+    is_active = r.result.has_value();
     if (is_active) fx.after(std::chrono::seconds(10), renew{});
   }
 };

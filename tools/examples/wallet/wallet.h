@@ -23,10 +23,13 @@ struct wallet {
   using messages = troupe::types<deposit, pay, balance>;
   using public_messages = messages;
   using tasks = troupe::types<send_receipt>;
-  static constexpr uint32_t max_payment = 500;
+  static constexpr uint32_t max_payment = 500, max_balance = 10'000;
   int64_t cents = 0;
 
-  int64_t on(const deposit& m) { return cents += m.cents; }
+  int64_t on(const deposit& m) {
+    if (cents + m.cents > max_balance) throw std::runtime_error("the wallet is full");
+    return cents += m.cents;
+  }
   int64_t on(const balance& /*m*/) const { return cents; }
   int64_t on(const pay& m, troupe::entity_effects<wallet>& fx) {
     if (m.cents > max_payment) throw std::runtime_error("above the limit");
@@ -34,6 +37,9 @@ struct wallet {
     fx.call(m.to, deposit{m.cents});
     fx.run(send_receipt{fx.key(), m.cents});
     return cents -= m.cents;
+  }
+  void on(const troupe::response<deposit, int64_t>& r) {
+    if (!r.result) cents += r.request.cents;
   }
 };
 

@@ -1,6 +1,7 @@
 #include "actors/replicated/api/other_programs.h"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "actors/hosts/admin_threads.h"
@@ -116,16 +117,28 @@ void other_programs::answer_all() {
   }
 }
 
-// A member that is down still has its program. Hosts may have different kinds for good, so only
-// those of this host count.
-other_programs::known_messages other_programs::find_known() {
-  auto members = find_();
-  descriptions all;
-  for (auto& [id, described] : members) {
-    if (!described) described = std::move(members_[id]);
-    if (described) all.insert(described->begin(), described->end());
+// A member that is down still has its program. A host that has just started with a stricter program
+// has no connections yet, and must not conclude that it is alone.
+void other_programs::survey_members() {
+  constexpr std::chrono::milliseconds time_to_connect(5000), pause(50);
+  const auto has_answered = [](const auto& member) { return member.second.has_value(); };
+  for (;;) {
+    auto members = find_();
+    for (auto& [id, described] : members)
+      if (!described) described = std::move(members_[id]);
+    members_ = std::move(members);
+    if (std::ranges::all_of(members_, has_answered) || clock::now() >= started_ + time_to_connect)
+      return;
+    std::this_thread::sleep_for(pause);
   }
-  members_ = std::move(members);
+}
+
+// Hosts may have different kinds for good, so only those of this host count.
+other_programs::known_messages other_programs::find_known() {
+  survey_members();
+  descriptions all;
+  for (const auto& [id, described] : members_)
+    if (described) all.insert(described->begin(), described->end());
   known_messages found;
   for (const auto& other : all) {
     const auto own = own_.lower_bound({other.first, ""});

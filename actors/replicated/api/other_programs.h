@@ -1,6 +1,7 @@
 // During a rollout, a caller may send this host what only the next program knows: a new message or
-// field, a new name or a wider number. The refusal must then not look final. So before the port
-// refuses such a request, this asks the other members for the descriptions of their programs.
+// field, a new name or a wider number; or what only the previous one takes, such as a write without
+// a new field. The refusal must then not look final. So before the port refuses such a request,
+// this asks the other members for the descriptions of their programs.
 #pragma once
 
 #include <chrono>
@@ -54,6 +55,7 @@ class other_programs : public std::enable_shared_from_this<other_programs> {
   using known_messages = std::multimap<std::pair<std::string, std::string>, known_message>;
 
   void answer_all();
+  void survey_members();
   known_messages find_known();
   static void add_messages(const std::string& kind, const program_types& own,
                            const program_types& other, known_messages& into);
@@ -62,6 +64,7 @@ class other_programs : public std::enable_shared_from_this<other_programs> {
   caf::actor_system& system_;
   const descriptions own_;
   const std::function<survey()> find_;
+  const clock::time_point started_ = clock::now();
 
   std::mutex mutex_;
   std::vector<waiting_request> waiting_;

@@ -718,6 +718,7 @@ set(troupe_headers
   "actors/entities/replica/value_stream.h"
   "actors/entities/rows.h"
   "actors/entities/shard.h"
+  "actors/entities/start_check.h"
   "actors/entities/store/record_database.h"
   "actors/entities/store/record_store.h"
   "actors/entities/store/rocksdb_disk.h"

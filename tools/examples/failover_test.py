@@ -145,7 +145,7 @@ class FailoverTest(unittest.TestCase):
         self.assertEqual(member.ask('ann 5'), '5')
         self.assertEqual(member.end(), 0)
         member.command[0] = 'tools/examples/scheduler'
-        self.assertEqual(member.start().process.wait(60), 1)
+        self.assertEqual(member.start().process.wait(60), 2)
         member.end()
         member.command[0] = 'tools/examples/bank'
         self.assertEqual(member.start().ask('ann 0'), '5')

@@ -24,10 +24,14 @@ def ctl(host, *words):
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
-def restart(host, release):
+def stop(host):
     nodes.await_until('health', lambda: ctl(host, 'health').returncode == 0, 120)
     host.process.terminate()
     assert host.end() == 0, host.log()
+
+
+def restart(host, release):
+    stop(host)
     host.command[1] = f'AS={release}'
     host.start().await_api()
 
@@ -161,8 +165,8 @@ class ReleasesTest(unittest.TestCase):
             code, said = check('careless', against)
             self.assertEqual((code, said.count(advice)), (1, 1), said)
             self.assertEqual(check('shortened', against)[0], 0)
-        for stop in host.kill, host.end:  # only the second leaves a snapshot
-            stop()
+        for end in hosts.Host.kill, stop:  # only the second leaves a snapshot
+            end(host)
             self.assert_refused(host, 'careless', advice)
             host.start().await_api()
             self.assertEqual(self.await_status(200, host, '/order/ann/view')['percent'], 30)
@@ -171,8 +175,7 @@ class ReleasesTest(unittest.TestCase):
         for kind, path in ('', '/order/ann/'), ('_actor', '/order/'):
             three = start(self, 'first' + kind, 3)
             self.await_status(200, three[0], path + 'rebate', {'percent': 30})
-            nodes.await_until('health', lambda h=three[0]: ctl(h, 'health').returncode == 0, 120)
-            three[2].end()
+            stop(three[2])
             self.assert_refused(three[2], 'careless' + kind, '`credit` has the place')
             self.await_status(200, three[0], path + 'add', {'cents': 1})
             three[2].start().await_api()

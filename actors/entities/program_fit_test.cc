@@ -156,6 +156,11 @@ TEST_F(program_fit_test, an_appended_field_keeps_its_initial_value_although_it_w
       << "each stored card has its number";
 }
 
+TEST_F(program_fit_test, a_shard_without_a_decision_refuses_no_release) {
+  const auto empty = machine_of_entities<fit::first>();
+  EXPECT_THAT(empty->format()->review_state(*empty).refusals, ElementsAre());
+}
+
 TEST_F(program_fit_test, a_handler_keeps_its_const) {
   EXPECT_THAT(conflicts<fit::writes_at_get>(), ElementsAre(HasSubstr("has lost `const`")));
 }

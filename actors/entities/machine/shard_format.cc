@@ -81,9 +81,9 @@ command_format::release_review shard_format::review_state(machine& loaded) const
   loaded.query(bytes_of({for_shard(shard_request::review_runs)}), answer);
   if (auto found = value_in_result<findings>(*answer.begin()))
     return {std::move(found->first), std::move(found->second)};
-  // A shard that logs requests knows no such query, and has no runs.
+  // A shard that logs requests, as a new one does at first, refuses the query, and has no runs.
   const auto why = error_in(*answer.begin());
-  if (why == raft_errc::invalid) return {};
+  if (why == raft_errc::not_ready) return {};
   return {{"its runs cannot be replayed: " + to_text(why)}};
 }
 

@@ -37,9 +37,11 @@ struct order {
 
 }  // namespace first
 
-// It has another field in the place of `percent`, and does not say so.
+// It has another field in the place of `percent`, and does not say so. A switch to its version
+// would bar the first release.
 struct careless_order {
   static constexpr const char* log_name = "first::order";
+  static constexpr troupe::version_range versions{0, 1};
   static constexpr size_t shard_count = 2;
   using messages = first::order::messages;
   using public_messages = messages;

@@ -102,9 +102,10 @@ void state_machine::on_apply(apply& m) {
 }
 
 // The listener is told of everything that it sent. That takes more than one report when a gap must
-// be read first.
+// be read first. After a report a leader may switch the machine version, which would bar the
+// previous program. So it gets none while this one does not fit.
 void state_machine::report() {
-  if (!listener_) return;
+  if (!listener_ || has_conflict_) return;
   applied news{applied_, {}, {}, rules_.version()};
   if (usable()) news.due = options_.hosted->due(), news.time = options_.hosted->time_of_state();
   tell(self_, listener_, news);
@@ -402,8 +403,9 @@ void state_machine::check_program() {
     conflicts = conflicts_in_state(*format, *options_.hosted);
     fitting_predecessor_ = conflicts.empty() ? std::optional(std::move(predecessor)) : std::nullopt;
   });
-  const bool may_defer = std::exchange(may_defer_verdict_, conflicts.empty());
-  if (!is_judged || conflicts.empty()) return;
+  has_conflict_ = !conflicts.empty();
+  const bool may_defer = std::exchange(may_defer_verdict_, !has_conflict_);
+  if (!is_judged || !has_conflict_) return;
   if (may_defer) judged_from_ = options_.node->board->read(&metrics::cluster_committed);
   if (applied_ >= judged_from_) refuse_program(refusal_for(conflicts));
 }

@@ -160,7 +160,7 @@ class state_machine {
   // The program's types are judged from this entry on. Until then, the state is not used.
   log_index judged_from_ = options_.node->format ? options_.beginning.committed : log_index();
   std::optional<std::string> fitting_predecessor_;  // the last program that it was judged to fit
-  bool may_defer_verdict_ = !judged_from_;
+  bool may_defer_verdict_ = !judged_from_, has_conflict_ = false;
   log_index results_after_, results_up_to_;  // for the next machine_news
   alarm results_news_;
   core::log_clock clock_;

@@ -14,9 +14,9 @@
 
 namespace troupe::core {
 
-// The entry of a blank batch that tells the time while the leader refuses writes for lack of space.
-// Older releases skip it like any other.
-inline constexpr std::string_view read_only_entry = "read-only";
+// The entry of a blank batch whose leader has not served the time since the batch before: that time
+// has jumped, or writes were refused for lack of space. Older releases skip it like any other.
+inline constexpr std::string_view outage_entry = "outage";
 
 class timekeeper {
  public:

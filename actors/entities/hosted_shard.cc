@@ -85,8 +85,8 @@ class hosted_shard final : public machine, public wrapper_hooks {
     current_->set_membership(at, members);
   }
   void skip(log_index last) override { current_->skip(last); }
-  void set_leader(leader_id leader, bool is_read_only) override {
-    current_->set_leader(leader, is_read_only);
+  void set_leader(leader_id leader, bool follows_outage) override {
+    current_->set_leader(leader, follows_outage);
   }
   void set_clock(log_time now) override { current_->set_clock(now); }
   log_time time_of_state() const override { return current_->time_of_state(); }

@@ -1,7 +1,9 @@
 // The windows of a shard leave its outages out: those of idempotency keys, of the results of
 // workflows, and of the erasures in a feed.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -57,7 +59,7 @@ class outages_test : public outcomes_test {
     EXPECT_EQ((restart<counter, clerk, errands>(leader_)), absl::OkStatus());
     term_ += 1;
     for (const auto& replica : {leader_, follower_}) {
-      hooks_of(*replica).set_leader({term_, node_id(1)}, /*is_read_only=*/false);
+      hooks_of(*replica).set_leader({term_, node_id(1)}, /*follows_outage=*/false);
       replica->set_time(now_);
     }
     write_all({});
@@ -196,6 +198,37 @@ TEST_F(upgrade_outage_test, a_result_from_before_the_upgrade_outlasts_a_later_ou
   EXPECT_EQ(result(), "7");
   serve(1);
   EXPECT_EQ(result(), no_run);
+}
+
+// A leader that has just started writes its first entry before it knows how long all were down.
+class restarted_shard_test : public virtual_raft_test {
+ protected:
+  void restart_all_after(uint64_t ms) {
+    for (auto& node : std::exchange(nodes_, {})) node.stop();
+    run();
+    start_time_ += ms;
+    for (uint64_t id = 1; id <= 3; ++id) {
+      auto o = options_of(node_id(id), network_);
+      o.machine = machine_of_entities<counter>();
+      o.genesis = members_of({1, 2, 3});
+      o.storage = storages_.try_emplace(id, o.storage).first->second;
+      o.clock = wall_clock(start_time_, began_);
+      network_->add(nodes_.emplace_back(start_node(system_, std::move(o)).value()));
+    }
+    ASSERT_TRUE(run_until([this] { return leader() != nullptr; }));
+  }
+
+  const instant began_ = now();
+  log_time start_time_{hour_ms};
+  std::map<uint64_t, decltype(node_options::storage)> storages_;
+};
+
+TEST_F(restarted_shard_test, many_outages_of_less_than_an_interval_use_up_no_window) {
+  for (int restart = 0; restart < 40; ++restart) {
+    restart_all_after(25'000);
+    ASSERT_EQ(value_in_result<int64_t>(got(leader()->write(keyed_addition())).result), 1)
+        << restart;
+  }
 }
 
 // A base class, so that the files outlive the node.

@@ -61,9 +61,9 @@ void library_machine::begin_new_cluster(log_index last) {
   library_.clock.set_leader({});
 }
 
-void library_machine::set_leader(leader_id leader, bool is_read_only) {
+void library_machine::set_leader(leader_id leader, bool follows_outage) {
   library_.clock.set_leader(leader);
-  if (is_read_only) library_.clock.note_outage();
+  if (follows_outage) library_.clock.note_outage();
 }
 
 // Keys expire only when the time rises, so that a repeated call changes nothing.

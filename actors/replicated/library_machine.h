@@ -23,7 +23,7 @@ class library_machine : public machine, public wrapper_hooks {
   void begin_new_cluster(log_index last) override;
   void set_membership(const log_id& at, const core::membership& members) override;
   void skip(log_index last) override { context_.at = last; }
-  void set_leader(leader_id leader, bool is_read_only) override;
+  void set_leader(leader_id leader, bool follows_outage) override;
   void set_time(log_time now) override;
   // This is called before the queries of each read, so no envelope of an earlier read describes
   // them.

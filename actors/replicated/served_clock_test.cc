@@ -115,7 +115,7 @@ TEST(actor_key_test, before_cluster_version_7_an_outage_uses_the_window_up) {
                       unapproved.needed_version()}));
   for (int64_t round = 1; round <= 2; ++round) {
     frames results;
-    hooks_of(*m).set_leader({term(round), node_id(1)}, /*is_read_only=*/false);
+    hooks_of(*m).set_leader({term(round), node_id(1)}, /*follows_outage=*/false);
     m->set_time(log_time(round * 60'000));
     m->apply(log_index(round), keyed, results);
     EXPECT_EQ(value_in_result<int64_t>(*results.begin()), round);

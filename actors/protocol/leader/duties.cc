@@ -139,7 +139,7 @@ void leader::on_tick(const tick& t) {
   if (relief_.can_serve()) members_.correct_own_address();
   clock_.compare_clocks();
   if (!space_.is_full() && !transfer()) machines_.check_if_due(now());
-  if (clock_.is_untold()) tell_time();
+  if (clock_.is_untold()) tell_time(/*has_jumped=*/true);
   watch();
   if (!sleep_ || !sleep_->was_quiet() || !is_idle()) return;
   if (sleep_->is_awake() && notice_.take()) tell_commit();

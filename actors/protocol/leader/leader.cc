@@ -320,12 +320,12 @@ log_id leader::write_membership(const core::membership& next) {
 
 // Lets the machine know the time, with whatever was proposed by now. A leader that can write
 // nothing now does so later.
-void leader::tell_time() {
+void leader::tell_time(bool has_jumped) {
   if (why_no_entry() != raft_errc::none) return clock_.watch_due();
-  if (gathering_.empty())
-    write_entry(batch_kind::blank, space_.is_short() ? core::read_only_entry : std::string_view());
-  else
-    seal(batch_kind::commands);
+  const bool follows_outage = has_jumped || space_.is_short();
+  if (has_jumped || gathering_.empty())
+    write_entry(batch_kind::blank, follows_outage ? core::outage_entry : std::string_view());
+  if (!gathering_.empty()) seal(batch_kind::commands);
   clock_.on_told();
   share_lease();
   space_.on_time_told();

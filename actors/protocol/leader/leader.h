@@ -89,7 +89,7 @@ class leader {
   raft_errc why_no_entry() const;
   void write_entry(batch_kind kind, std::string_view entry);
   log_id write_membership(const core::membership& next);
-  void tell_time();
+  void tell_time(bool has_jumped = false);
   void tell_time_if_due();
 
   // -- commit --

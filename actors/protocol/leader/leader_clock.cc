@@ -22,9 +22,11 @@ std::optional<instant> leader_clock::await_members() {
 
 void leader_clock::on_follower(node_id from, instant at) {
   const auto agreed = time_.agreed(reading(at));
-  if (time_.learn(agreed)) on_.may_be_right();
-  if (time_.has_early_time() && !time_.runs() && time_.due()) on_.must_tell();
+  const bool is_news = time_.learn(agreed);
+  // This comes first, or the commands that have waited for the clocks would hide the jump.
   if (time_.is_behind(at, agreed)) on_.has_jumped();
+  if (is_news) on_.may_be_right();
+  if (time_.has_early_time() && !time_.runs() && time_.due()) on_.must_tell();
   if (time_.on_member_answered(from)) {
     members_alarm_.cancel();
     on_.may_be_right();

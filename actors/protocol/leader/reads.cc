@@ -56,7 +56,7 @@ void leader::await_round(query q) {
 
 // Without a new entry, a waiting read would see what should have expired by now.
 void leader::on_clock_jumped() {
-  tell_time();
+  tell_time(/*has_jumped=*/true);
   reads_.extend_to_end_of_log();
   if (!evaluator_.has_due_work()) return;
   evaluator_.run_due_work();

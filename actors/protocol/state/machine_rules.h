@@ -57,8 +57,8 @@ class machine_rules {
   void remind() { set(version_); }
   // Precondition: the batch has a time.
   void tell_time(const batch& b) {
-    hooks_->set_leader(
-        b.leader(), b.kind() == batch_kind::blank && *b.entries().begin() == core::read_only_entry);
+    hooks_->set_leader(b.leader(),
+                       b.kind() == batch_kind::blank && *b.entries().begin() == core::outage_entry);
     machine_->set_time(b.time());
   }
   // Called for each batch before it is applied. Switches if the batch says so.

@@ -17,9 +17,9 @@ class wrapper_hooks {
  public:
   virtual ~wrapper_hooks() = default;
 
-  // Called before machine::set_time, with the leader of that batch, and whether it was refusing
-  // writes for lack of space.
-  virtual void set_leader(leader_id /*leader*/, bool /*is_read_only*/) {}
+  // Called before machine::set_time, with the leader of that batch, and whether it is a
+  // core::outage_entry.
+  virtual void set_leader(leader_id /*leader*/, bool /*follows_outage*/) {}
   // Whether this command, which it has applied, was passed on. Subscribers get only those that
   // were. Neither function may throw.
   virtual bool took_effect(log_index /*at*/, std::string_view /*command*/) const { return true; }

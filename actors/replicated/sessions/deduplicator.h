@@ -46,8 +46,8 @@ class deduplicator final : public machine, public wrapper_hooks {
   void set_membership(const log_id& at, const core::membership& members) override {
     inner_->set_membership(at, members);
   }
-  void set_leader(leader_id leader, bool is_read_only) override {
-    if (reached_ >= held_) inner_hooks_.set_leader(leader, is_read_only);
+  void set_leader(leader_id leader, bool follows_outage) override {
+    if (reached_ >= held_) inner_hooks_.set_leader(leader, follows_outage);
   }
   void set_time(log_time now) override {
     if (reached_ >= held_) inner_->set_time(now);

@@ -200,17 +200,19 @@ TEST_F(upgrade_outage_test, a_result_from_before_the_upgrade_outlasts_a_later_ou
   EXPECT_EQ(result(), no_run);
 }
 
-// A leader that has just started writes its first entry before it knows how long all were down.
-class restarted_shard_test : public virtual_raft_test {
+// The parameter is the number of members. One alone leads on under its old id. A leader of three
+// writes its first entry before it knows how long all were down.
+class restarted_shard_test : public virtual_raft_test,
+                             public testing::WithParamInterface<uint64_t> {
  protected:
   void restart_all_after(uint64_t ms) {
     for (auto& node : std::exchange(nodes_, {})) node.stop();
     run();
     start_time_ += ms;
-    for (uint64_t id = 1; id <= 3; ++id) {
+    for (uint64_t id = 1; id <= GetParam(); ++id) {
       auto o = options_of(node_id(id), network_);
       o.machine = machine_of_entities<counter>();
-      o.genesis = members_of({1, 2, 3});
+      o.genesis = GetParam() == 1 ? members_of({1}) : members_of({1, 2, 3});
       o.storage = storages_.try_emplace(id, o.storage).first->second;
       o.clock = wall_clock(start_time_, began_);
       network_->add(nodes_.emplace_back(start_node(system_, std::move(o)).value()));
@@ -222,8 +224,9 @@ class restarted_shard_test : public virtual_raft_test {
   log_time start_time_{hour_ms};
   std::map<uint64_t, decltype(node_options::storage)> storages_;
 };
+INSTANTIATE_TEST_SUITE_P(members, restarted_shard_test, testing::Values(1, 3));
 
-TEST_F(restarted_shard_test, many_outages_of_less_than_an_interval_use_up_no_window) {
+TEST_P(restarted_shard_test, many_outages_of_less_than_an_interval_use_up_no_window) {
   for (int restart = 0; restart < 40; ++restart) {
     restart_all_after(25'000);
     ASSERT_EQ(value_in_result<int64_t>(got(leader()->write(keyed_addition())).result), 1)

@@ -85,8 +85,12 @@ void leader::begin() {
   machines_.on_news(options_.news);
   self_->send(node().store, watch_news{});
   follow(std::exchange(options_.peers, {}));  // a handle that is kept would keep its link open
+  // A sole member resumes leading under its old id, so nothing else in the log shows its restart.
+  // Only the library's machines ask for that, and they all have a format.
+  if (options_.tail.last.leader == options_.elected.leader && node().format != nullptr)
+    write_entry(batch_kind::blank, core::outage_entry);
   // Entries of earlier leaders are not committed by counting, but by this one (thesis 3.6.2).
-  if (!members_.write_first_entry()) write_entry(batch_kind::blank, {});
+  if (!members_.write_first_entry() && uncommitted_.empty()) write_entry(batch_kind::blank, {});
   TROUPE_CHECK(!uncommitted_.empty(), "a leadership begins with an entry of its own");
   if (const auto until = clock_.await_members()) formats_.await_founders(*until);
   switch_if_agreed();

@@ -32,8 +32,8 @@ enum class cluster_version : uint16_t {
   task_attempts = 6,    // a shard logs when an attempt begins, and remembers erased entities
   entity_rows = 6,      // a shard logs changes of rows
   // Release 0.8.0.
-  call_outcomes = 7,  // a call may allow that its failure is dropped, and fail-calls claims nothing
-  initial_states = 7,  // the agreed types have the initial state of each entity
+  call_outcomes = 7,   // notifications; an actor's fail-calls looks like no refusal
+  initial_states = 7,  // a decision has the description of the leader's program
   served_time = 7,     // windows and retentions leave out the time of an outage
 
   newest = 7,  // of this release

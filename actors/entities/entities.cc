@@ -16,7 +16,6 @@
 #include "actors/operations/service/startup.h"
 #include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/connect.h"
-#include "actors/replicated/types/initial_values.h"
 #include "actors/runtime/compat/system.h"
 #include "actors/tasks.h"
 #include "caf/send.hpp"
@@ -88,10 +87,8 @@ group_kind kind_of(const actor_description& shard) {
   kind.is_permanent = true;
   const auto shared = std::make_shared<hosted_entities>(*shard.shard);
   kind.monitor = shared;
-  kind.configure = [&shard, shared](const member_options& options) {
-    TROUPE_TRY(untyped::check_description(shard));
-    if (const auto computed = computed_initial_values(shard); !computed.empty())
-      return absl::FailedPreconditionError(computed.front());
+  kind.configure = [check_as_actor = kind.configure, shared](const member_options& options) {
+    TROUPE_TRY(check_as_actor(options));
     return shared->store.apply(options, shared->program.shard_count(), shared->memory);
   };
   kind.make_machine = [&shard, shared](const std::string& group) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -34,6 +35,23 @@ struct computed {
   friend auto inspect(auto& f, computed& l) { return TROUPE_FIELDS(f, l.cents); }
 };
 
+// Its elements are in another order in each new struct.
+struct hashed {
+  static inline bool is_reversed = false;
+  std::unordered_map<uint32_t, uint32_t> cents;
+  hashed() {
+    is_reversed = !is_reversed;
+    for (const uint32_t day : {0, 1}) cents[is_reversed ? 1 - day : day] = 1000;
+  }
+  friend auto inspect(auto& f, hashed& l) { return TROUPE_FIELDS(f, l.cents); }
+};
+struct with_table {
+  using messages = troupe::types<get>;
+  hashed limits;
+  static int64_t on(const get& /*m*/) { return 0; }
+  friend auto inspect(auto& f, with_table& w) { return TROUPE_FIELDS(f, w.limits); }
+};
+
 struct card {
   int64_t number = 0;
   friend auto inspect(auto& f, card& c) { return TROUPE_FIELDS(f, c.number); }
@@ -62,10 +80,12 @@ struct account {
 };
 using first = account<daily<uint32_t, 1000>>;
 
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): it is another release of `first`
 struct writes_at_get : first {
   int64_t on(const add& m) { return balance += m.n; }
   int64_t on(const get& /*m*/) { return ++balance; }
 };
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 }  // namespace samples::fit
 
@@ -145,6 +165,14 @@ TEST_F(program_fit_test, a_computed_initial_value_is_found_without_any_data) {
   EXPECT_THAT(computed_initial_values(shard_description<fit::account<fit::computed>>()),
               ElementsAre(HasSubstr("(cents) has no constant initial value")));
   EXPECT_THAT(computed_initial_values(shard_description<fit::first>()), ElementsAre());
+}
+
+TEST_F(program_fit_test, the_order_in_a_hash_table_is_no_change_of_an_initial_value) {
+  const auto& program = shard_description<fit::with_table>();
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_THAT(computed_initial_values(program), ElementsAre());
+    const fit::hashed one_more;
+  }
 }
 
 TEST_F(program_fit_test, an_appended_field_keeps_its_initial_value_although_it_was_never_logged) {

@@ -23,8 +23,8 @@ namespace {
 
 // Returns the requirements of a replica, and the description of its program. A stale read needs no
 // leader. This host is asked last, since its replica may be new and empty.
-std::optional<frames> ask_replicas(const group_host& host, const std::string& group) {
-  constexpr std::chrono::milliseconds timeout(250);
+std::optional<frames> ask_replicas(const group_host& host, const std::string& group,
+                                   std::chrono::milliseconds timeout) {
   read question{.mode = read_mode::stale, .patience = timeout};
   question.queries.add(bytes_of({own_request::requirements{}}));
   question.queries.add(bytes_of({own_request::description{}}));
@@ -67,14 +67,19 @@ absl::Status check_own_replicas(const group_host& host, const actor_description&
 // If no replica can answer, the host serves. Each replica still judges the program for itself.
 absl::Status check_against_shards(const group_host& host, const actor_description& shard) {
   const actor_format own(shard, {});
+  // A shard looks at all its timers for the answer, which may take seconds.
+  constexpr std::chrono::milliseconds longest_timeout(16'000);
+  std::chrono::milliseconds timeout(250);
   for (size_t attempt = 0;; ++attempt) {
-    const auto answers = ask_replicas(host, group_of_shard(attempt % shard.shard->shard_count()));
+    const auto answers =
+        ask_replicas(host, group_of_shard(attempt % shard.shard->shard_count()), timeout);
     TROUPE_TRY(check_own_replicas(host, shard));
     if (answers) return judge_answers(own, *answers);
     constexpr size_t min_attempts = 3;
     if (attempt < min_attempts) continue;
     if (std::ranges::none_of(own_replicas(host, shard), will_answer)) return absl::OkStatus();
     service::startup::report_waiting("the shards are loading their data");
+    timeout = std::min(2 * timeout, longest_timeout);
   }
 }
 

@@ -34,7 +34,7 @@ struct group_kind {
   std::function<absl::Status(const group_host&, const std::string&, api_port&)> add_to_api = {};
   std::shared_ptr<kind_monitor> monitor = nullptr;  // set by entity_kind
   std::string description = {};  // set by kind_of and entity_kind: as in command_format
-  // Set by entity_kind. A host that starts with member_options calls it before `make_machine`.
+  // Set by kind_of and entity_kind. A host that starts with member_options calls it first.
   std::function<absl::Status(const member_options&)> configure = {};
 };
 

@@ -24,6 +24,7 @@ class library_machine : public machine, public wrapper_hooks {
   void set_membership(const log_id& at, const core::membership& members) override;
   void skip(log_index last) override { context_.at = last; }
   void set_leader(leader_id leader, bool follows_outage) override;
+  std::string_view predecessor() const override { return library_.predecessor; }
   void set_time(log_time now) override;
   // This is called before the queries of each read, so no envelope of an earlier read describes
   // them.

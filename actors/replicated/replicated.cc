@@ -21,6 +21,7 @@
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
+#include "actors/replicated/types/initial_values.h"
 #include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
 
@@ -124,6 +125,13 @@ absl::StatusOr<raft> start_member_with_api(caf::actor_system& system, const acto
   return served;
 }
 
+// A client needs only check_description, since it makes no state.
+absl::Status check_member(const actor_description& what) {
+  TROUPE_TRY(check_description(what));
+  const auto computed = computed_initial_values(what);
+  return computed.empty() ? absl::OkStatus() : absl::FailedPreconditionError(computed.front());
+}
+
 absl::Status foreign_handle() {
   return absl::InvalidArgumentError(
       "the handle is not from spawn_replicated or connect in this process");
@@ -145,7 +153,7 @@ absl::Status check_description(const actor_description& what) {
 
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  starter start, duration timeout, const caf::actor& receiver) {
-  TROUPE_TRY(check_description(what));
+  TROUPE_TRY(check_member(what));
   if (what.decode_output != nullptr && !receiver)
     return absl::InvalidArgumentError("the actor has outputs, and needs a receiver for them");
   TROUPE_TRY_LET(auto node, start(new_machine(what)));
@@ -250,7 +258,7 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
     node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
     attach_couriers(node.server().home_system(), node, what, receiver);
   };
-  kind.configure = [&what](const member_options& /*options*/) { return check_description(what); };
+  kind.configure = [&what](const member_options& /*options*/) { return check_member(what); };
   kind.description = what.types.bytes();
   kind.add_to_api = std::bind_front(add_public_messages_of_groups, std::cref(what));
   return kind;

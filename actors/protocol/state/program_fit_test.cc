@@ -21,8 +21,7 @@ class format_of_letters final : public command_format {
   filter filter_for(const readers& /*members*/) const override { return nullptr; }
   std::string requirements_query() const override { return "requirements"; }
   std::string description_in_snapshot(machine& loaded) const override {
-    const auto& text = dynamic_cast<letters&>(loaded).text;
-    return text.empty() ? "" : text.substr(text.size() - 1);
+    return std::string(hooks_of(loaded).predecessor());
   }
   release_review review_release(const predecessor& before) const override {
     return before.description == "x" ? release_review{{"a field is renamed"}} : release_review();

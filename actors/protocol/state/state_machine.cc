@@ -397,12 +397,12 @@ void state_machine::check_program() {
   const auto& format = options_.node->format;
   if (!format || !usable() || applied_ < judged_from_) return;
   std::vector<std::string> conflicts;
-  const bool is_judged = guarded([&] {
-    auto predecessor = format->description_in_snapshot(*options_.hosted);
-    if (predecessor == fitting_predecessor_) return;
-    conflicts = conflicts_in_state(*format, *options_.hosted);
-    fitting_predecessor_ = conflicts.empty() ? std::optional(std::move(predecessor)) : std::nullopt;
-  });
+  bool is_judged = true;
+  if (hooks_.predecessor() != fitting_predecessor_) {
+    is_judged = guarded([&] { conflicts = conflicts_in_state(*format, *options_.hosted); });
+    fitting_predecessor_.reset();
+    if (conflicts.empty()) fitting_predecessor_ = hooks_.predecessor();
+  }
   has_conflict_ = !conflicts.empty();
   const bool may_defer = std::exchange(may_defer_verdict_, !has_conflict_);
   if (!is_judged || !has_conflict_) return;

@@ -20,8 +20,11 @@ namespace troupe {
 using namespace std::chrono_literals;
 
 // Its state is the applied commands, a letter each. Its snapshots come in pieces of one letter.
-class letters final : public machine {
+class letters final : public machine, public wrapper_hooks {
  public:
+  std::string_view predecessor() const override {
+    return text.empty() ? "" : std::string_view(text).substr(text.size() - 1);
+  }
   void apply(log_index first, frames_view commands, frames& results) override {
     for (const auto c : commands) text += c, results.add("ok");
     at = first + commands.size() - 1;

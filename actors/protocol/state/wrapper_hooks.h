@@ -20,6 +20,8 @@ class wrapper_hooks {
   // Called before machine::set_time, with the leader of that batch, and whether it is a
   // core::outage_entry.
   virtual void set_leader(leader_id /*leader*/, bool /*follows_outage*/) {}
+  // As command_format::description_in_snapshot, but cheap enough to ask after each batch.
+  virtual std::string_view predecessor() const { return {}; }
   // Whether this command, which it has applied, was passed on. Subscribers get only those that
   // were. Neither function may throw.
   virtual bool took_effect(log_index /*at*/, std::string_view /*command*/) const { return true; }

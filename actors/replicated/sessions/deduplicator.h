@@ -49,6 +49,7 @@ class deduplicator final : public machine, public wrapper_hooks {
   void set_leader(leader_id leader, bool follows_outage) override {
     if (reached_ >= held_) inner_hooks_.set_leader(leader, follows_outage);
   }
+  std::string_view predecessor() const override { return inner_hooks_.predecessor(); }
   void set_time(log_time now) override {
     if (reached_ >= held_) inner_->set_time(now);
   }

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/types/codec.h"
+#include "actors/replicated/types/value_hash.h"
 #include "storage/try.h"
 
 namespace troupe::codec {
@@ -354,7 +355,11 @@ bool conversion::has_same_initial_value(const schema& one, const schema::part& o
   const auto from = one.of_type(of_one.type), to = other.of_type(of_other.type);
   if (!comparison(from, to, purpose::logged).compare(0, 0, 0)) return true;
   converter value(from, to, purpose::logged, of_one.initial);
-  return (value.convert_all() ? value.take_result() : of_one.initial) == of_other.initial;
+  const auto converted = value.convert_all() ? value.take_result() : of_one.initial;
+  // A hash table has its elements in any order.
+  return converted == of_other.initial ||
+         (!converted.empty() && !of_other.initial.empty() &&
+          hash_of_value(to, converted) == hash_of_value(to, of_other.initial));
 }
 
 std::string conversion::other_initial_value(std::string_view written, std::string_view one,

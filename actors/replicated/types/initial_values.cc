@@ -81,8 +81,6 @@ std::vector<std::string> changed_initial_values(const std::string& before,
         "the new one in the handler that begins an entity. If the value is computed, or all keys "
         "that are not stored may get it, write `troupe::variable_initial_value(f, x.FIELD);` in "
         "`inspect`");
-  // A computed value differs from that of any other process, even with the same program.
-  if (!computed_initial_values(now).empty()) return {};
   return find_initial_values(
       before, now,
       "$0: $1 has another initial value than before, and a replay of the log begins with it. Keep "
@@ -94,8 +92,8 @@ std::vector<std::string> computed_initial_values(const actor_description& progra
   if (program.types.state.empty()) return {};
   return find_initial_values(
       program.describe_again.at(own_message)().schema, program,
-      "$0: $1 has no constant initial value, so an entity that is not stored would change by "
-      "itself. Set it in a handler, or write `troupe::variable_initial_value(f, x.FIELD);` in "
+      "$0: $1 has no constant initial value, so it would differ between hosts and "
+      "restarts. Set it in a handler, or write `troupe::variable_initial_value(f, x.FIELD);` in "
       "`inspect`");
 }
 

@@ -28,6 +28,13 @@ void unpack_declaration(schema::part& p) {
   p.name.resize(end);
 }
 
+// Without the last field, a schema has the bytes that are stored for it since release 0.7.0.
+std::string bytes_of_declaration(const declaration& d) {
+  auto bytes = encode(d);
+  if (!d.has_variable_initial_value) bytes.pop_back();
+  return bytes;
+}
+
 // The counterpart of schema::bytes.
 bool unpack(schema::type& t) {
   if (t.what > schema::kind::text || t.parts.empty()) {
@@ -56,11 +63,11 @@ std::optional<schema> schema::parse(std::string_view bytes) {
 
 std::string schema::bytes() const {
   auto packed = types;
-  const auto nothing_declared = encode(declaration());
+  const auto nothing_declared = bytes_of_declaration({});
   for (uint32_t i = 0; i < packed.size(); ++i) {
     auto& t = packed[i];
     for (auto& p : t.parts)
-      if (const auto declared = encode(p.declared); declared != nothing_declared)
+      if (const auto declared = bytes_of_declaration(p.declared); declared != nothing_declared)
         p.name += '\0' + declared;
     const auto former_names = t.former_names.empty() ? "" : encode(t.former_names);
     if (!t.names.empty()) t.parts = {{.type = i, .name = former_names, .initial = encode(t.names)}};

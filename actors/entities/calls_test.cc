@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <variant>
 
 #include <gmock/gmock.h>
@@ -66,8 +67,11 @@ struct sender {
     if (m.erases) fx.erase();
   }
   int64_t on(const get& /*m*/) const { return cents; }
-  void on(const troupe::response<credit, std::string>& r) requires(Release >= 2) {
-    if (!r.result) cents += r.request.cents;
+  void on(const troupe::response<credit, std::string>& r,
+          troupe::entity_effects<sender>& fx) requires(Release >= 2) {
+    if (r.result) return;
+    cents += r.request.cents;
+    if (r.request.receipt_bytes != 0) fx.run(mail{});
   }
   void on(const troupe::unanswered<credit>& u) requires(Release >= 3) {
     cents = u.outcome == call_outcome::handled ? -1 : -2;
@@ -278,8 +282,7 @@ TEST_F(calls_test, a_refusal_that_reaches_a_sender_without_a_handler_is_kept_the
   refuse(waiting());
   EXPECT_EQ(cents(), "70 0");
   ASSERT_EQ(failures().count, 1U);
-  EXPECT_THAT(failures().oldest[0].error,
-              testing::HasSubstr("its call to the key 'bob' has failed"));
+  EXPECT_THAT(failures().oldest[0].error, testing::HasSubstr("its call to the key 'bob'"));
   roll_out<2>();
   EXPECT_EQ(cents(), "100 0");
 }
@@ -348,7 +351,24 @@ TEST_F(calls_test, a_refund_to_an_erased_entity_is_kept_as_a_failure) {
   pay({});
   EXPECT_EQ(cents(), "100 0");
   ASSERT_EQ(failures().count, 1U);
-  EXPECT_THAT(failures().oldest[0].error, testing::HasSubstr("after it was erased"));
+  EXPECT_THAT(failures().oldest[0].error, testing::HasSubstr("forward a refund"));
+  const auto asked = codec::encode(std::pair<std::string, std::string>("sender", "ann"));
+  EXPECT_THAT(query(bytes_of({for_shard(shard_request::entity), asked})),
+              testing::HasSubstr(R"("message":{"cents":30,)"));
+}
+
+TEST_F(calls_test, so_is_one_beside_a_task_which_runs_once) {
+  begin<2>();
+  set_blocked(true);
+  pay({.sends = {.cents = 30, .receipt_bytes = 1}, .erases = true});
+  EXPECT_EQ(cents(), "100 0");
+  EXPECT_EQ(cents(), "100 0");
+  ASSERT_EQ(failures().count, 1U);
+  EXPECT_THAT(failures().oldest[0].error, testing::HasSubstr("a refund may be lost"));
+  const auto tasks = value_in_result<task_list>(query(bytes_of({for_shard(shard_request::tasks)})));
+  EXPECT_EQ(tasks.value().count, 1U);
+  propose({for_shard(shard_request::drop_failure, failures().oldest[0].id)});
+  EXPECT_EQ(failures().count, 0U);
 }
 
 class late_response_test : public testing::Test {

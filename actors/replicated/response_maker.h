@@ -26,9 +26,7 @@ class response_maker {
   [[gnu::cold]] static std::optional<std::string> lose_result(std::string_view body) {
     auto r = codec::decode_stored<made>(body);
     if (!r) return std::nullopt;
-    r->result.reset();
-    r->error = call_result_too_large;
-    r->is_result_lost = true;
+    drop_result(*r);
     return entry_for(*r);
   }
 
@@ -37,9 +35,10 @@ class response_maker {
     auto sent = codec::decode_stored<Request>(request);
     if (!sent) return std::nullopt;
     made r{id, *std::move(sent)};
-    if (result.starts_with(value_follows))
-      r.result = codec::decode_stored<Result>(result.substr(1));
-    if (!r.result) set_error(r, error_in(result));
+    const bool is_value = result.starts_with(value_follows);
+    if (is_value) r.result = codec::decode_stored<Result>(result.substr(1));
+    if (is_value && !r.result) drop_result(r);
+    if (!is_value) set_error(r, error_in(result));
     // A later program could read the fields that only the target has, so the log must not get them.
     if constexpr (codec::reflected_protobuf<Result>)
       if (r.result) r.result->DiscardUnknownFields();
@@ -53,6 +52,12 @@ class response_maker {
     auto sent = codec::decode_stored<Request>(request);
     if (!sent) return std::nullopt;
     return entry_for({id, *std::move(sent), {}, std::string(error), is_result_lost});
+  }
+
+  static void drop_result(made& r) {
+    r.result.reset();
+    r.error = call_result_lost;
+    r.is_result_lost = true;
   }
 
   static void set_error(made& r, const caf::error& why) {

@@ -71,8 +71,8 @@ class wallet_owners final : public actor_guests {
 
   template <class E>
   caf::actor_addr connect() {
-    std::vector<std::vector<peer_actor>> shards;
-    for (size_t i = 0; i < shard_count; ++i) shards.push_back(links_to(group_of(i % used_shards)));
+    std::vector<std::vector<peer_actor>> shards(shard_count);
+    for (size_t i = 0; i < shard_count; ++i) shards[i] = links_to(group_of(i % used_shards));
     return open_entities(shards, entity_detail::handle_description<E>::get()).address();
   }
 

@@ -13,13 +13,8 @@ namespace {
 
 // The code outcome_unknown would tell the sender that its call may have taken effect.
 std::string result_for_caller(const handled_message& h) {
-  if (!h.error) {
-    if (h.result.size() <= call_table::max_entry_bytes) return h.result;
-    return error_result(
-        make_error(raft_errc::outcome_unknown,
-                   std::string(absl::StripPrefix(call_result_too_large, "raft: "))));
-  }
   const bool fits = h.result.size() <= call_table::max_entry_bytes;
+  if (!h.error) return fits ? h.result : caller_table::lost_value();
   if (!h.is_refused() && fits && !(h.error == raft_errc::outcome_unknown)) return h.result;
   const auto code = code_of(h.error, raft_errc::invalid);
   return refusal_of_call(code == raft_errc::outcome_unknown ? raft_errc::invalid : code,
@@ -39,7 +34,7 @@ std::optional<std::string> response_for(const shard_program& program, uint64_t i
                                         const addressed_message& m, const handled_message& h) {
   const auto make = program.description().calls.at(m.entry.id).make_response;
   auto entry = make(id, m.entry.body, result_for_caller(h));
-  return entry ? entry : make(id, m.entry.body, caller_table::lost_result());
+  return entry ? entry : make(id, m.entry.body, caller_table::lost_value());
 }
 
 }  // namespace

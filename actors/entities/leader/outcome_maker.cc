@@ -126,6 +126,7 @@ handled_message outcome_maker::run_and_admit(const addressed_message& m, uint64_
   auto h = run(m, {.earlier_error = fired != 0 ? draft_.store().error_of(m) : ""});
   if (h.outcome.event) h.outcome.event->fired = fired;
   if (!h.error) admit(h, m.is_from_entity());
+  if (!h.error && h.notice) add_retry(m, unhandled(m, handled_message::cause::handler, h.notice));
   return h;
 }
 

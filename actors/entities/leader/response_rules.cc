@@ -26,21 +26,37 @@ bool is_intended(const call_end& end) {
          end.error == call_failed_by_operator;
 }
 
-handled_message kept_for_operator(const addressed_message& m, const call_end& end,
-                                  const char* why) {
-  auto h = without_effect(m);
+// How the error begins with which a response stays listed after its calls and tasks have started.
+constexpr char discarded_refund[] = "a refund may be lost, since this entity was erased";
+
+caf::error error_about(const addressed_message& m, const call_end& end, absl::string_view why) {
   const auto subject = end.is_of_task ? "its task" : "its call to the " + key_text(m.from.key);
-  h.fail(handled_message::cause::handler,
-         make_error(raft_errc::invalid,
-                    absl::StrCat(subject, " ", why, ": ", codec::bare_text_of_error(end.error))));
+  return make_error(
+      raft_errc::invalid,
+      absl::StrCat(why, "; ", subject, " has ended with: ", codec::bare_text_of_error(end.error)));
+}
+
+handled_message kept_for_operator(const addressed_message& m, const call_end& end,
+                                  absl::string_view why) {
+  auto h = without_effect(m);
+  h.fail(handled_message::cause::handler, error_about(m, end, why));
   return h;
 }
 
-// A refund that only changes an erased entity would vanish with that change.
-bool has_lost_refund(const handled_message& h, const call_end& end) {
-  return !h.error && h.has_discarded_changes && !end.is_of_task &&
-         end.outcome == call_outcome::refused && !is_intended(end) &&
-         std::ranges::all_of(h.outcome.effects, &entity_effect::is_timer);
+// A refund that changes an erased entity vanishes with that change. If the handler has started a
+// call or a task, that may be the refund, so it runs, and the response is not handled again.
+std::optional<handled_message> run_refusal(const shard_draft& shard, const addressed_message& m,
+                                           const call_end& end, const entity_handler& handler) {
+  if (codec::bare_text_of_error(shard.store().error_of(m)).starts_with(discarded_refund))
+    return kept_for_operator(m, end, discarded_refund);
+  auto h = run_handler(shard, shard, m, handler);
+  if (!h || h->error || !h->has_discarded_changes) return h;
+  if (std::ranges::all_of(h->outcome.effects, &entity_effect::is_timer))
+    return kept_for_operator(m, end,
+                             "this entity was erased, so its handler cannot change it: forward a "
+                             "refund with `fx.call`, or return if `is_for_earlier_entity`");
+  h->notice = error_about(m, end, discarded_refund);
+  return h;
 }
 
 }  // namespace
@@ -53,18 +69,17 @@ std::optional<handled_message> run_response(const shard_draft& shard, const addr
   if (!end.is_of_task && !end.has_result && end.outcome != call_outcome::refused) {
     if (const auto* own = handler_for(m.to, m.type->unanswered_handlers))
       return run_handler(shard, shard, m, *own);
-    // The handler of the response would take it for a refusal. A workflow's tells them apart.
+    // The handler of the response would take it for a refusal. A workflow fails the step.
     if (handler != nullptr && !shard.program().at(m.to.type).is_workflow)
-      return kept_for_operator(m, end, "has no answer, and it has no handler for `unanswered`");
+      return kept_for_operator(m, end, "it has no handler for `unanswered`");
   }
   if (handler == nullptr) {
     if (end.outcome == call_outcome::handled || is_intended(end)) return without_effect(m);
-    return kept_for_operator(m, end, "has failed, and it has no handler for the response");
+    return kept_for_operator(m, end, "it has no handler for the response");
   }
-  auto h = run_handler(shard, shard, m, *handler);
-  if (h && has_lost_refund(*h, end))
-    return kept_for_operator(m, end, "was refused after it was erased, so it takes no refund");
-  return h;
+  const bool is_refusal = !end.is_of_task && end.outcome == call_outcome::refused;
+  return is_refusal && !is_intended(end) ? run_refusal(shard, m, end, *handler)
+                                         : run_handler(shard, shard, m, *handler);
 }
 
 }  // namespace troupe::entity_detail

@@ -23,6 +23,15 @@ std::string due_member(uint64_t due) {
                       due >= entity_write::parked_due ? "null" : std::to_string(due));
 }
 
+// Its fields have no names in the log.
+absl::StatusOr<std::string> json_of_response(const addressed_message& m) {
+  auto named = m.type->schema.value();
+  for (auto field = named.types.front().parts.begin();
+       const auto* name : {"id", "request", "result", "error", "is_result_lost"})
+    field++->name = name;
+  return codec::to_json(named, m.entry.body);
+}
+
 // One key may have millions of effects, so only the first ones get their JSON.
 class effect_list {
  public:
@@ -112,7 +121,7 @@ class effect_list {
   void add(uint64_t id, const std::string& members, const addressed_message& m,
            const std::string& error) {
     const auto value = m.is(entity_message::kind::response)
-                           ? "null"
+                           ? json_of_response(m)
                            : codec::to_json(m.type->wrapped, m.wrapped());
     status_.Update(value.status());
     absl::StrAppend(&text_, text_.empty() ? "" : ",", R"({"id":)", id, ",", members, R"(,"name":)",
@@ -257,7 +266,8 @@ entity_failures list_set_aside(const shard_store& store) {
     const auto behind = calls.queues().at(between).size() - 1;
     found.oldest.push_back(
         {agenda_id, store.program().at(to.type).name, to.key,
-         absl::StrCat(next.error, " (sent by ", from.key,
+         absl::StrCat(next.error, " (", store.program().name_of(store.pending(agenda_id).entry.id),
+                      ", sent by ", from.key,
                       behind > 0 ? absl::StrCat("; ", behind, " more wait behind it") : "", ")")});
   }
   return found;

@@ -32,7 +32,9 @@ bool run_guarded(const shard_draft& shard, const effect_limits& limits, const ad
   std::optional<std::string> state;
   entity_write w(shard, limits, m, state, h);
   try {
-    auto loaded = w.is_for_earlier_entity() ? std::optional<std::string>() : shard.load(m.to);
+    auto loaded = w.is_for_earlier_entity()
+                      ? std::optional(shard.program().at(m.to.type).new_state())
+                      : shard.load(m.to);
     if (!loaded.ok()) {
       h.fail(cause::limit, make_error(raft_errc::invalid, std::string(loaded.status().message())));
       return true;
@@ -331,8 +333,7 @@ void entity_write::finish_for_earlier_entity(const std::string& state) {
   auto& outcome = made_.outcome;
   for (auto id = shard_.last_id(); const auto& effect : outcome.effects)
     if (++id; effect.is_timer()) outcome.cancelled.push_back(id);
-  made_.has_discarded_changes = !erases_ && (state != program().at(self().type).new_state() ||
-                                             !rows_.changes().records.empty() ||
+  made_.has_discarded_changes = !erases_ && (state != state_ || !rows_.changes().records.empty() ||
                                              outcome.cancelled.size() > cancelled_.size());
 }
 

@@ -61,8 +61,9 @@ struct handled_message {
   cause failed_by = cause::handler;
   bool lacks_memory = false;  // the handler's error is std::bad_alloc
   row_changes rows = {};
-  uint64_t window_ms = 0;  // as in outcome_maker::open_window
+  uint64_t window_ms = 0;              // as in outcome_maker::open_window
   bool has_discarded_changes = false;  // of an entity that was erased
+  caf::error notice = {};  // of a response that has succeeded, and still needs an operator
 };
 
 // An outcome that changes nothing but ends the timer or response, if `m` is one.
@@ -112,7 +113,7 @@ class entity_write {
   entity_write(const shard_draft& shard, const effect_limits& limits, const addressed_message& m,
                const std::optional<std::string>& state, handled_message& into);
 
-  // Nothing if the key is not stored, or the entity was erased.
+  // Nothing if the key is not stored.
   const std::optional<std::string>& state() const { return state_; }
   const entity_id& self() const { return message_.to; }
   const std::string& sender() const { return message_.from.key; }

@@ -326,7 +326,7 @@ void shard_store::apply(const handled_calls& calls) {
   for (const auto& [id, type, result] : calls.results) {
     auto own = to_own.convert_result(type, result);
     callers.keep_result(calls.caller, id, type,
-                        own.ok() ? *std::move(own) : caller_table::lost_result());
+                        own.ok() ? *std::move(own) : caller_table::lost_value());
   }
 }
 

@@ -26,9 +26,8 @@ std::optional<std::string> response_to(const actor_description& program, uint64_
   if (!own.ok() && program.is_shard &&
       !program.unhandled_responses.contains(known->second.response))
     return std::nullopt;
-  if (!own.ok()) return make(id, request.body, caller_table::lost_result());
-  auto entry = make(id, request.body, *own);
-  return entry ? entry : make(id, request.body, caller_table::lost_result());
+  auto entry = own.ok() ? make(id, request.body, *own) : std::nullopt;
+  return entry ? entry : make(id, request.body, caller_table::lost_value());
 }
 
 }  // namespace

@@ -4,11 +4,17 @@
 #include <tuple>
 
 #include "actors/protocol/messages/errors.h"
+#include "actors/replicated/types/response.h"
 
 namespace troupe {
 
 std::string caller_table::lost_result() {
   return error_result(make_error(raft_errc::outcome_unknown));
+}
+
+std::string caller_table::lost_value() {
+  return error_result(
+      make_error(raft_errc::outcome_unknown, codec::bare_text_of_error(call_result_lost)));
 }
 
 // An earlier snapshot may lack the times of use, so the replicas may disagree about them. They
@@ -110,7 +116,7 @@ bool caller_table::load_uses(std::string_view bytes) {
 void caller_table::adopt(const translator& results) {
   for (auto& [caller, r] : callers_) {
     for (auto& [id, kept] : r.results) {
-      kept.second = results.convert_result(kept.first, kept.second).value_or(lost_result());
+      kept.second = results.convert_result(kept.first, kept.second).value_or(lost_value());
       result_bytes_ += cost_of(kept.second);
     }
   }

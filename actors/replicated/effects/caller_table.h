@@ -20,9 +20,10 @@ class caller_table {
   // but never whether a call is handled.
   static constexpr size_t max_result_bytes = 64 << 20;
 
-  // The error `outcome_unknown`, which answers a call that was handled but whose result cannot be
-  // returned.
+  // Two errors with the code `outcome_unknown`. The first stands for an answer that may have been a
+  // value or an error, and the second for a value.
   static std::string lost_result();
+  static std::string lost_value();
 
   // From now on the table forgets idle callers when it is full. That decides which calls are
   // handled, so the replicas must all begin at one log entry: a decision with

@@ -30,14 +30,14 @@ inline constexpr char call_refused_by_target[] = "raft: the call is refused: "; 
 inline constexpr char call_dropped_by_operator[] =
     "raft: the call is refused: an operator has dropped it";
 inline constexpr char call_failed_by_operator[] = "an operator has failed the call";
-inline constexpr char call_result_too_large[] = "raft: the result is too large";
+inline constexpr char call_result_lost[] = "raft: the call was handled, but its result is lost";
 inline constexpr char task_cancelled[] = "the task was cancelled";
 inline constexpr char task_cancelled_in_time[] = "the task was cancelled before it began";
 
 // What has become of a call or a task.
 enum class call_outcome : uint8_t {
   handled,  // it has taken effect
-  refused,  // it has had no effect, and never will
+  refused,  // it has had no effect, unless a replicated actor's handler keeps a change
   unknown,  // it may have taken effect, or still may
 };
 
@@ -62,7 +62,7 @@ struct response {
   call_outcome outcome() const {
     using enum call_outcome;
     if (result) return handled;
-    if (is_result_lost) return is_of_task || error == call_result_too_large ? handled : unknown;
+    if (is_result_lost) return is_of_task || error == call_result_lost ? handled : unknown;
     if (is_of_task) return may_have_run() ? unknown : refused;
     return error == call_failed_by_operator ? unknown : refused;
   }
@@ -87,7 +87,7 @@ struct response {
 };
 
 // What an entity gets in place of a response if it can learn neither the result of its call nor a
-// refusal. So a response to a call that has no result is always a refusal.
+// refusal. So an entity's response to a call has a result or is a refusal.
 template <class Request>
 struct unanswered {
   uint64_t id = 0;

@@ -69,7 +69,8 @@ command_result freeze_entities(shard_set& shards, const choices& chosen) {
   const auto is_final = [](const absl::StatusOr<bool>& seen) { return seen.value_or(true); };
   TROUPE_TRY_LET(const bool is_quiet, ask_until(shards.first_session(), look, is_final));
   if (is_quiet) return print_result(chosen, {{"frozen", true}}, "frozen until `entities thaw`\n");
-  return say(degraded, "the entities are frozen, but calls are still under way; see `calls`");
+  return say(degraded,
+             "the entities are frozen, but calls are still under way; see `calls` and `failures`");
 }
 
 command_result thaw_entities(shard_set& shards, const choices& chosen) {

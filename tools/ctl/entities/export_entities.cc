@@ -76,7 +76,7 @@ std::string why_inexact(const shard_summaries& before, const shard_summaries& af
   for (size_t i = 0; i < before.size(); ++i) {
     if (before[i].changes != after[i].changes || before[i].calls != 0)
       return "entities have changed meanwhile, or calls were under way; run `entities freeze` "
-             "first";
+             "first, and end the calls that `failures` lists";
     if (before[i].responses != 0) return "it lacks responses whose handlers fail; see `failures`";
   }
   return "";

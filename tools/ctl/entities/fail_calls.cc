@@ -49,12 +49,12 @@ absl::Status refuse_oldest(session& s, const std::string& target, uint64_t count
         s, [&] { return oldest_calls_to(s, target, shards.size()); }, are_new);
     if (!next || !are_new(next)) return absl::UnavailableError("the calling shard does not go on");
     auto& calls = next->calls;
-    if (calls.empty()) break;
     calls.resize(std::min<uint64_t>(calls.size(), count));
     TROUPE_TRY_LET(
         const auto receipt,
         shards.ask<entity_detail::refused_calls>(
             shard, {entity_detail::for_shard(shard_request::refuse_calls), codec::encode(*next)}));
+    if (calls.empty()) break;  // the target has confirmed that no backup pauses them
     failed += receipt.refused;
     // If none is settled, the first is a response, which the courier delivers.
     const auto settled = std::clamp<uint64_t>(receipt.settled, 1, calls.size());

@@ -14,6 +14,7 @@
 //   self->send(reminders, "ann-1", reminder{"ann@example.com"});
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
@@ -96,6 +97,7 @@ struct workflow {
   using retired = std::conditional_t<is_retired_type<W>, whole_type, decltype(retired_of<W>())>;
   static constexpr size_t shard_count = entity_detail::shard_count<W>();
   static constexpr version_range versions = entity_detail::versions_of_workflow<W>();
+  static constexpr std::chrono::milliseconds idempotency_window = idempotency_window_of<W>();
   static constexpr bool times_as_text = has_times_as_text<W>;
   static std::string make_log_name() { return log_name_of<W>(); }
   static std::vector<std::string> make_names() { return names_of<W>(); }

@@ -162,6 +162,7 @@ struct purchase : shortened::state<add> {
 
   using state::on;
   caf::expected<std::chrono::system_clock::time_point> on(const due_date& m) const {
+    // NOLINTNEXTLINE(cppcoreguidelines-slicing): it is returned, not thrown
     if (cents == 0) return troupe::http_error(404, "there is no such purchase");
     return m.from + std::chrono::hours(24);
   }

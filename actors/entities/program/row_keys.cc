@@ -18,7 +18,7 @@ constexpr int first_of_zero = 9;
 void put_ordered_number(uint64_t n, bool is_signed, std::string& out) {
   const bool is_negative = is_signed && n % 2 != 0;
   if (is_signed) n /= 2;
-  const int length = (static_cast<int>(std::bit_width(n)) + 7) / 8;
+  const int length = (64 - std::countl_zero(n) + 7) / 8;
   out += static_cast<char>(is_negative ? first_of_zero - 1 - length : first_of_zero + length);
   for (int i = length; i-- > 0;) out += static_cast<char>((is_negative ? ~n : n) >> 8 * i);
 }

@@ -16,8 +16,12 @@
 namespace troupe::entity_detail {
 namespace {
 
+caf::error error_with_status(int status, const std::string& text) {
+  return http_error(status, text);  // NOLINT(cppcoreguidelines-slicing): it is returned, not thrown
+}
+
 caf::error check_exists(const journal& j) {
-  return j.phase == run_phase::none ? http_error(404, "there is no such run") : caf::error();
+  return j.phase == run_phase::none ? error_with_status(404, "there is no such run") : caf::error();
 }
 
 }  // namespace
@@ -25,7 +29,7 @@ caf::error check_exists(const journal& j) {
 caf::error error_of_run(const journal& j) {
   if (auto why = check_exists(j)) return why;
   if (j.is_under_way()) return open_run_error();
-  return j.phase == run_phase::finished ? caf::error() : http_error(j.http_status, j.error);
+  return j.phase == run_phase::finished ? caf::error() : error_with_status(j.http_status, j.error);
 }
 
 // -- events ---------------------------------------------------------------------------------------
@@ -33,7 +37,7 @@ caf::error error_of_run(const journal& j) {
 // Before a shard takes tasks, each of its replicas runs the handlers, and they would differ.
 caf::error workflow_run::on_start(bool has_same_input) {
   if (auto why = write_.check_task()) return why;
-  if (!has_same_input) return http_error(409, "this key has a run with another input");
+  if (!has_same_input) return error_with_status(409, "this key has a run with another input");
   if (const auto* sender = write_.program().find(write_.sender_type());
       sender != nullptr && sender->is_workflow)
     journal_.parents.insert({write_.sender_type(), write_.sender()});
@@ -49,7 +53,7 @@ caf::error workflow_run::on_start(bool has_same_input) {
 
 caf::error workflow_run::check_is_under_way() const {
   if (auto why = check_exists(journal_)) return why;
-  return journal_.is_under_way() ? caf::error() : http_error(409, "the run has ended");
+  return journal_.is_under_way() ? caf::error() : error_with_status(409, "the run has ended");
 }
 
 // A task may be retried for ever, so it cannot be awaited as a call is.
@@ -57,7 +61,7 @@ caf::error workflow_run::on_cancel(const cancel_workflow& m) {
   if (journal_.phase == run_phase::cancelled) return {};
   if (auto why = check_is_under_way()) return why;
   if (m.abandon && journal_.phase != run_phase::stopped && !is_full())
-    return http_error(409, "only a run that is stopped or full can be abandoned");
+    return error_with_status(409, "only a run that is stopped or full can be abandoned");
   if (journal_.cancelled == 0) {
     journal_.cancelled = ++journal_.last_event;
     for (const auto& step : journal_.steps)
@@ -76,10 +80,10 @@ caf::error workflow_run::on_message(type_hash type, const std::string& schema, s
   if (auto why = check_is_under_way()) return why;
   auto total = bytes.size() + overhead;
   if (total > max_inbox_bytes)
-    return http_error(413,
-                      absl::StrCat("a message has at most ", max_inbox_bytes - overhead, " bytes"));
+    return error_with_status(
+        413, absl::StrCat("a message has at most ", max_inbox_bytes - overhead, " bytes"));
   for (const auto& m : journal_.inbox) total += m.value.bytes.size() + overhead;
-  if (total > max_inbox_bytes) return http_error(429, "too many messages wait for this run");
+  if (total > max_inbox_bytes) return error_with_status(429, "too many messages wait for this run");
   journal_.inbox.push_back({type, ++journal_.last_event, journal_.store(schema, std::move(bytes))});
   advance();
   return {};

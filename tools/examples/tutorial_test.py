@@ -91,7 +91,7 @@ class PageTest(unittest.TestCase):
         before, *after = re.split(r'sleep \d+\n', client)
         waits = ''.join(f'until [[ $({command}) == {shlex.quote(result)} ]]; do sleep 0.2; done\n'
                         for command, result in _RESULT.findall(''.join(after)))
-        self.check(f'{server.strip()} &\n'
+        self.check(f'{server.strip()} >&2 &\n'
                    f'until curl -fso /dev/null {address}/openapi.json; do\n'
                    f'  kill -0 $!; sleep 0.2\ndone\n{before}{waits}{"".join(after)}')
 

@@ -1,5 +1,6 @@
 """The limits of a cluster, and the way out when a command kills its nodes all the same."""
 
+import contextlib
 import re
 import unittest
 
@@ -47,7 +48,14 @@ class QuotaTest(unittest.TestCase):
             for key in range(300):
                 node.call('SETRANGE', key, 8 << 20, 'x')
         node.kill()
-        self.assertEqual(node.start().call('DEL', 0), 1)
+        node.start()
+
+        def has_replayed() -> bool:
+            with contextlib.suppress(TimeoutError, resp.Error):
+                return bool(node.call('EXISTS', 0))
+            return False
+        nodes.await_until('the replay of its large log', has_replayed, 180)
+        self.assertEqual(node.call('DEL', 0), 1)
 
     @unittest.skipIf(nodes.ALLOWANCE > 1, 'sanitizers do not run under an rlimit')
     def test_a_command_that_kills_the_node_is_found_and_skipped(self):

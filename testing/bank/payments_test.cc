@@ -13,7 +13,7 @@ TEST(bank_simulation_test, payments_between_entities_neither_make_nor_lose_money
 }
 
 TEST(bank_simulation_test, the_wallets_of_the_tutorial_keep_every_cent_while_targets_refuse) {
-  expect_no_failure(wallet_payments, "--wallets", 30, 20);
+  expect_no_failure(wallet_payments, "--wallets", 60, 20);
 }
 
 }  // namespace

@@ -965,7 +965,7 @@ _RELEASES = [
         name = "wait_for_a_result_that_cannot_be_read",
         why = "The call never gets a response.",
         file = "actors/replicated/effects/call_courier.cc",
-        edits = [_before("if (!own.ok()) return make(", "if (!own.ok()) return std::nullopt;")],
+        edits = [_before("auto entry = own.ok() ?", "if (!own.ok()) return std::nullopt;")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(

@@ -25,6 +25,9 @@ class library_machine : public machine, public wrapper_hooks {
   void skip(log_index last) override { context_.at = last; }
   void set_leader(leader_id leader, bool follows_outage) override;
   std::string_view predecessor() const override { return library_.predecessor; }
+  bool awaits_release() const override {
+    return agenda_.is_held() && (program_.has_background_work || !agenda_.timers().all().empty());
+  }
   void set_time(log_time now) override;
   // This is called before the queries of each read, so no envelope of an earlier read describes
   // them.

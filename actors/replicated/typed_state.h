@@ -113,6 +113,9 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     (b.add_if_public<T, Ms, typename handler<T, Ms>::stored_value>(), ...);
     (b.add_output(id_of<Outputs>()), ...);
     d.outputs_have_life = has_life_in_outputs<T>;
+    d.has_background_work = !std::same_as<decltype(timers_of<T>()), types<>> ||
+                            !std::same_as<decltype(responses_of<T>()), types<>> ||
+                            sizeof...(Outputs) != 0;
     d.idempotency_window = idempotency_window_of<T>();
     d.make_state = [] { return std::unique_ptr<erased_state>(new typed_state()); };
     add_retired(b, retired_of<T>());

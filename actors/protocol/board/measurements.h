@@ -61,6 +61,7 @@ struct measurements {
   std::atomic<uint64_t> spare{0};
   std::atomic<bool> short_of_space{false};  // this node leads, and metrics::short_of_space holds
   std::atomic<bool> lease_wanted{false};    // the program has called raft::while_leading
+  std::atomic<bool> awaits_release{false};  // as in wrapper_hooks
   // The targets of calls, and the receiver of outputs, that the couriers do not get through to.
   // They have only the node's handle, whose board is const.
   mutable std::atomic<uint64_t> stalled_deliveries{0};

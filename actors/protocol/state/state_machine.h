@@ -33,6 +33,7 @@
 
 #include "actors/core/log_clock.h"
 #include "actors/machine.h"
+#include "actors/protocol/board/problem_slot.h"
 #include "actors/protocol/context/node_context.h"
 #include "actors/protocol/log/log_join.h"
 #include "actors/protocol/messages/alarm.h"
@@ -84,6 +85,7 @@ class state_machine {
   void advance();
   void report();
   void publish();
+  void show_hold();
   void tell_news(const machine_news& news);
   void on_server_news(const server_news& m);
   void apply_one(apply_queue::item next);
@@ -178,6 +180,7 @@ class state_machine {
   snapshot_maker snapshots_;
   subscribers subscribers_{self_, *options_.node, *options_.hosted, [this] { return usable(); }};
   commit_notifier commits_{self_, *options_.node};
+  problem_slot hold_problem_{options_.node->board};
 
   state state_ = state::usable;
   bool load_again_ = false;

@@ -22,6 +22,8 @@ class wrapper_hooks {
   virtual void set_leader(leader_id /*leader*/, bool /*follows_outage*/) {}
   // As command_format::description_in_snapshot, but cheap enough to ask after each batch.
   virtual std::string_view predecessor() const { return {}; }
+  // Whether timers, tasks or deliveries wait for `ctl release`. The node asks after each batch.
+  virtual bool awaits_release() const { return false; }
   // Whether this command, which it has applied, was passed on. Subscribers get only those that
   // were. Neither function may throw.
   virtual bool took_effect(log_index /*at*/, std::string_view /*command*/) const { return true; }

@@ -84,6 +84,19 @@ class agenda {
   bool pauses_calls() const { return pause_.until != 0; }
   log_time end_of_pause() const { return log_time(pause_.until); }
 
+  // The old cluster may have done what its data still has as pending, and a copy for staging must
+  // not reach the services of production. So after a restore, timers, tasks, outputs and calls to
+  // other actors are held until an operator releases them.
+  bool is_held() const { return hold_ != hold_state::released; }
+  void set_held(bool is_on) { hold_ = is_on ? hold_state::held : hold_state::released; }
+  // The first leader of a new cluster decides, since one of a release before 0.8.0 holds nothing,
+  // and a replay must fire the timers that it has fired. Later calls change nothing.
+  void decide_hold(bool is_on) {
+    if (hold_ == hold_state::undecided) set_held(is_on);
+  }
+
+  const std::map<uint64_t, std::string>& outputs() const { return outputs_; }
+  bool cancel_output(uint64_t id);
   output_batch outputs_after(uint64_t id) const;
   void acknowledge(uint64_t up_to);
 
@@ -120,6 +133,7 @@ class agenda {
  private:
   friend struct agenda_layout;  // saves and loads it (snapshot_layout.cc)
 
+  enum class hold_state : uint8_t { released, undecided, held };
   struct call_pause {
     uint64_t began_at = 0, until = 0;  // a log index and a log time
 
@@ -146,6 +160,7 @@ class agenda {
   life_table lives_;
   cluster_version required_ = cluster_version::none;
   call_pause pause_;
+  hold_state hold_ = hold_state::released;
   // These are not saved.
   size_t output_bytes_ = 0;
   entry_cost cost_;

@@ -50,6 +50,7 @@ class deduplicator final : public machine, public wrapper_hooks {
     if (reached_ >= held_) inner_hooks_.set_leader(leader, follows_outage);
   }
   std::string_view predecessor() const override { return inner_hooks_.predecessor(); }
+  bool awaits_release() const override { return inner_hooks_.awaits_release(); }
   void set_time(log_time now) override {
     if (reached_ >= held_) inner_->set_time(now);
   }

@@ -69,6 +69,8 @@ struct actor_description {
 
   // Further timers that are due wait for the next batch of the log, so that they stall no request.
   size_t max_timers_per_batch = SIZE_MAX;
+  // It declares timers, tasks, outputs or calls to other actors, which a restore holds.
+  bool has_background_work = false;
   bool is_shard = false;                 // of entities, so its log has outcomes
   std::set<std::string> workflows = {};  // the log names of the entities that are workflows
   // Whether a call of this type is the response to one that a shard had set aside.

@@ -30,6 +30,9 @@ struct pending_calls {};  // with a wanted_calls, for call_batches
 struct waiting_calls {};  // for the call_backlog of each target
 struct news {};           // with a client_report, for client_news
 struct failures {};       // for entity_failures, which only a shard has
+struct pending_work {     // for a work_page (work_page.h)
+  uint64_t after_id = 0;
+};
 
 // -- commands with a types_envelope --
 
@@ -60,6 +63,11 @@ struct fail_calls {};  // with a target's name; returns how many calls it has fa
 struct pause_calls {   // returns as agenda::pause_calls
   uint64_t ms = 0;
 };
+struct set_held {  // as agenda::set_held; returns whether the work was held before
+  uint64_t is_on = 0;
+};
+struct cancel_held {  // with the ids of timers and outputs; returns a cancel_receipt (work_page.h)
+};
 
 // -- in place of a write --
 
@@ -73,14 +81,14 @@ struct other {
   uint64_t number = UINT64_MAX, field = 0;
 };
 
-using any =
-    std::variant<known_messages, outputs, acknowledge, description, types, refused, pending_calls,
-                 calls, responses, news, report, decision, last_decision, requirements, name_life,
-                 waiting_calls, fail_calls, pause_calls, failures, idempotent, other>;
-// What the log stores for each of these but the last. The gaps, and the numbers up to 41, are those
+using any = std::variant<known_messages, outputs, acknowledge, description, types, refused,
+                         pending_calls, calls, responses, news, report, decision, last_decision,
+                         requirements, name_life, waiting_calls, fail_calls, pause_calls, failures,
+                         idempotent, pending_work, set_held, cancel_held, other>;
+// What the log stores for each of these but the last. The gaps, and the numbers up to 49, are those
 // of entities/program/shard_requests.h.
 inline constexpr std::array<uint8_t, std::variant_size_v<any> - 1> numbers{
-    0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 21, 25};
+    0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 21, 25, 50, 51, 52};
 
 }  // namespace own_request
 

@@ -54,7 +54,7 @@ struct member_options {
   // `cluster` nor `join`, the node is a cluster of one.
   std::string address = {};
   std::string listen = {};  // empty: at `address`
-  tls_files tls = {};       // all empty: no TLS
+  tls_files tls = {};       // a secret or certificates; beyond loopback, the raft port needs one
   node_config node = {};
   duration request_timeout = default_request_timeout;  // of a replicated actor
   host_budgets budgets = {};                           // of a host of groups (group_host.h)
@@ -70,7 +70,7 @@ struct member_options {
   std::string quorum = {};
   // As in `security` (network/encryption.h). The names are separated by commas.
   std::string tls_name = {}, tls_allowed_names = {};
-  bool tls_allow_plaintext = false;
+  bool insecure_raft_port = false;             // security::insecure
   std::optional<trace::level> log_level = {};  // for the whole process; nothing: it stays
   // These are for a host of groups, as in group_host_options.
   bool balance_leaders = true;

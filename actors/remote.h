@@ -1,8 +1,8 @@
 // Nodes that talk over TCP: by default over Troupe's own connections, or over CAF's middleman
 // (network_options.h).
 //
-// Troupe's own port withstands any bytes, but without `security` it serves everybody who speaks the
-// protocol: keep it on a network that only your nodes can reach, or give all nodes certificates.
+// Troupe's own port withstands any bytes, but without a secret or certificates it serves everybody
+// who speaks the protocol. So it listens beyond loopback only with those, or if it is `insecure`.
 // A stranger at CAF's port can also crash the process.
 #pragma once
 

@@ -6,8 +6,8 @@
 #include <random>
 #include <utility>
 
-#include "absl/strings/strip.h"
 #include "actors/network/dialer.h"
+#include "actors/network/loopback.h"
 
 namespace troupe {
 namespace {
@@ -18,13 +18,9 @@ bool is_ip_address(const std::string& host) {
                                             ::inet_pton(AF_INET6, host.c_str(), &bytes) == 1);
 }
 
-bool is_loopback_ip(const std::string& ip) {
-  return is_loopback({std::string(absl::StripPrefix(ip, "::ffff:"))});
-}
-
 // The loopback address of another machine would lead to this one.
 bool can_dial(const std::string& ip, const std::string& sender) {
-  return is_ip_address(ip) && !is_wildcard({ip}) && (!is_loopback_ip(ip) || is_loopback_ip(sender));
+  return is_ip_address(ip) && !is_wildcard({ip}) && (!is_loopback(ip) || is_loopback(sender));
 }
 
 void add_hint_once(std::vector<address_hint>& to, const address_hint& hint) {

@@ -125,10 +125,6 @@ std::optional<endpoint> parse_endpoint(const std::string& text) {
 
 bool is_wildcard(const endpoint& e) { return e.host.find_first_not_of("0.:") == std::string::npos; }
 
-bool is_loopback(const endpoint& e) {
-  return e.host == "localhost" || e.host == "::1" || e.host.starts_with("127.");
-}
-
 socket_holder::~socket_holder() {
   if (fd_ >= 0) ::close(fd_);
 }

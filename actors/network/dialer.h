@@ -25,8 +25,6 @@ struct endpoint {
 std::optional<endpoint> parse_endpoint(const std::string& text);
 // Whether the host means all addresses, like 0.0.0.0. A node that dials it reaches itself.
 bool is_wildcard(const endpoint& e);
-// Whether only programs on the same host reach it.
-bool is_loopback(const endpoint& e);
 
 // An open file descriptor that closes itself unless it is taken.
 class socket_holder {

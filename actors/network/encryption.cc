@@ -29,7 +29,7 @@ encryption encryption::to(const std::string& address, const security& how) {
 encryption encryption::accept(const security& how) {
   encryption e;
   if (how.tls) e.session_ = how.tls->accept();
-  e.optional_ = how.plain_too;
+  e.optional_ = how.insecure;
   return e;
 }
 

@@ -23,16 +23,21 @@ struct role_names {
 
 // The same for all connections of a node.
 struct security {
-  std::shared_ptr<tls_settings> tls;  // null: connections are plain
-  std::string name;                   // that all certificates have; empty: each has its node's host
-  // For the time in which a cluster moves to TLS: both kinds are accepted, and a peer that speaks
-  // no TLS is reached without it.
-  bool plain_too = false;
+  std::shared_ptr<tls_settings> tls = {};  // null: connections are plain
+  std::string name = {};  // that all certificates have; empty: each has its node's host
+  // A raft port serves peers that have neither a secret nor a certificate, also beyond loopback.
+  // With `tls`, for the time in which a cluster moves to it, both kinds are accepted, and a peer
+  // that speaks no TLS is reached without it.
+  bool insecure = false;
   // A node or operator that connects to the raft port with TLS needs a certificate with one of
   // these names (tls_session::peer_is). Empty: any certificate of the CAs will do.
   std::vector<std::string> allowed_names = {};
   role_names roles = {};
+  size_t offered_secret = 0;  // as in tls_settings::connect
 
+  // The ways to open a connection, to be tried in turn: with each secret, and then without TLS if
+  // that is allowed. There is at least one.
+  std::vector<security> ways_to_connect() const;
   // The name that a node's certificate must have. `address`: the node's, host:port.
   std::string name_at(const std::string& address) const;
   // Why other nodes refuse the certificate of a node at this address; empty: they do not.
@@ -63,6 +68,7 @@ class encryption {
   bool established() const { return !session_ || session_->established(); }
   // Whether the certificate of the other side has this name.
   bool peer_is(const std::string& name) const { return session_->peer_is(name); }
+  bool peer_has_secret() const { return session_->peer_has_secret(); }
   tls_name_match match_of_peer(const std::string& name) const {
     return session_ ? session_->match_of_peer(name) : tls_name_match::none;
   }

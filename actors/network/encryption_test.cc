@@ -139,7 +139,7 @@ TEST_F(encryption_test, a_node_that_was_not_meant_says_so) {
 
 TEST_F(encryption_test, a_cluster_moves_to_tls_node_by_node) {
   auto moving = issue("moving");
-  moving.plain_too = true;
+  moving.insecure = true;
   const auto both = there_.publish(0, {.security = moving});
   EXPECT_EQ(talk(both, security{}), "");
   EXPECT_EQ(talk(both, issue("client")), "");

@@ -124,7 +124,7 @@ std::string line::objection_to(const route& by, const greeting& g) const {
 void line::on_greeting(route& by, const greeting& g) {
   by.is_trying = false;
   if (!g.server) {
-    by.try_plain = options_.security.plain_too && !by.try_plain;
+    by.try_plain = options_.security.insecure && !by.try_plain;
     return retry(by, g.why);
   }
   if (const auto why = objection_to(by, g); !why.empty()) return retry(by, why);

@@ -100,7 +100,7 @@ caf::message refusal_for(const caf::message& request, const std::string& why) {
 }  // namespace
 
 absl::Status check_roles(const security& how) {
-  if (!how.tls || how.plain_too)
+  if (!how.tls || how.insecure)
     return absl::InvalidArgumentError("roles need a certificate, and allow no plaintext");
   if (std::ranges::none_of(how.roles.members,
                            [&](const auto& name) { return how.tls->is_for(name); }))

@@ -160,6 +160,7 @@ set(troupe_library_units
     actors/network/hello.cc
     actors/network/line.cc
     actors/network/listener.cc
+    actors/network/loopback.cc
     actors/network/middleman_certificates.cc
     actors/network/middleman_connection.cc
     actors/network/name_lookup.cc
@@ -823,6 +824,7 @@ set(troupe_headers
   "actors/network/hello.h"
   "actors/network/line.h"
   "actors/network/listener.h"
+  "actors/network/loopback.h"
   "actors/network/middleman_certificates.h"
   "actors/network/middleman_connection.h"
   "actors/network/name_lookup.h"
@@ -834,6 +836,7 @@ set(troupe_headers
   "actors/network/sockets.h"
   "actors/network/tls/caf_module.h"
   "actors/network/tls/certificates.h"
+  "actors/network/tls/credentials.h"
   "actors/network/tls/faults.h"
   "actors/network/tls/hello_guard.h"
   "actors/network/tls/pem_files.h"

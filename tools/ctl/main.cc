@@ -226,7 +226,7 @@ command_result run_ctl(int argc, char** argv) {
   const tls_files files{absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
                         absl::GetFlag(FLAGS_tls_ca).text};
   TROUPE_TRY_LET(const auto tls,
-                 read_tls(files, absl::GetFlag(FLAGS_tls_name), /*plain_too=*/false));
+                 read_tls(files, absl::GetFlag(FLAGS_tls_name), /*insecure=*/false));
   TROUPE_TRY_LET(auto network, read_network(absl::GetFlag(FLAGS_network), files, tls));
   network.options.cluster_name = absl::GetFlag(FLAGS_cluster_name);
   const auto addresses = complete_addresses(absl::GetFlag(FLAGS_node));

@@ -30,7 +30,7 @@ absl::StatusOr<chosen_network> read_network(const std::string& name, const tls_f
   if (kind == network_kind::middleman_tls) {
     if (!compat::has_openssl_module()) return wrong("this CAF was built without OpenSSL");
     if (!how.tls) return wrong("middleman-tls needs --tls_cert");
-    if (!how.name.empty() || !how.allowed_names.empty() || how.plain_too)
+    if (!how.name.empty() || !how.allowed_names.empty() || how.insecure)
       return wrong("CAF takes any certificate of --tls_ca, and has no use for the other TLS flags");
   }
   return chosen_network{{*kind}, files};

@@ -32,14 +32,14 @@ absl::StatusOr<std::shared_ptr<tls_settings>> load_tls(const std::string& prefix
   return absl::InvalidArgumentError(absl::StrCat(flag("cert"), ": ", why));
 }
 
-absl::StatusOr<security> read_tls(const tls_files& files, const std::string& name, bool plain_too) {
+absl::StatusOr<security> read_tls(const tls_files& files, const std::string& name, bool insecure) {
   auto settings = load_tls("tls", files, /*anybody=*/false);
   if (!settings.ok()) return settings.status();
   if (*settings == nullptr && !name.empty())
     return absl::InvalidArgumentError("--tls_name: needs --tls_cert");
-  if (*settings == nullptr && plain_too)
+  if (*settings == nullptr && insecure)
     return absl::InvalidArgumentError("--tls_allow_plaintext: needs --tls_cert");
-  return security{*std::move(settings), name, plain_too};
+  return security{*std::move(settings), name, insecure};
 }
 
 }  // namespace troupe::tools

@@ -17,6 +17,6 @@ absl::StatusOr<std::shared_ptr<tls_settings>> load_tls(const std::string& prefix
                                                        const tls_files& files, bool anybody);
 
 // Of connections to nodes. Without files they are plain.
-absl::StatusOr<security> read_tls(const tls_files& files, const std::string& name, bool plain_too);
+absl::StatusOr<security> read_tls(const tls_files& files, const std::string& name, bool insecure);
 
 }  // namespace troupe::tools

@@ -24,7 +24,7 @@ namespace troupe::tools {
 namespace {
 
 absl::StatusOr<security> read_raft_security(const member_options& given) {
-  auto how = read_tls(given.tls, given.tls_name, given.tls_allow_plaintext);
+  auto how = read_tls(given.tls, given.tls_name, given.insecure_raft_port);
   const auto& names = given.tls_allowed_names;
   if (!how.ok() || names.empty()) return how;
   if (!how->tls) return absl::InvalidArgumentError("--tls_allowed_names: needs --tls_cert");

@@ -8,6 +8,7 @@
 #include <glog/logging.h>
 
 #include "absl/strings/str_cat.h"
+#include "actors/network/loopback.h"
 #include "actors/operations/service/periodic.h"
 #include "actors/operations/service/run.h"
 #include "proto/logging/async_stderr.h"
@@ -47,10 +48,10 @@ void warn_of_expiry(const access& tls, expiry_warnings& warnings) {
 void warn_of_strangers(const node_flags& n) {
   const auto open_to_all = absl::StrCat("whoever reaches ", n.listen_address.host, ":",
                                         n.listen_address.port, " may read and change everything");
-  if (!n.access.nodes.tls && !is_loopback(n.listen_address))
+  if (!n.access.nodes.tls && listens_beyond_loopback(n.listen_address))
     warn(n, "NO TLS: " + open_to_all + "; see --tls_cert");
-  if (n.access.nodes.plain_too) warn(n, "--tls_allow_plaintext: " + open_to_all);
-  if (!n.access.clients.tls && !is_loopback(n.client_address))
+  if (n.access.nodes.insecure) warn(n, "--tls_allow_plaintext: " + open_to_all);
+  if (!n.access.clients.tls && listens_beyond_loopback(n.client_address))
     warn(n, absl::StrCat("NO TLS for Redis clients: others can read what they send to ",
                          n.client_address.host, ":", n.client_address.port,
                          "; see --client_tls_cert, and --users for who may do what"));

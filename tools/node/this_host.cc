@@ -7,6 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "actors/network/loopback.h"
 #include "actors/network/sockets.h"
 
 namespace troupe::tools {
@@ -41,7 +42,7 @@ std::set<std::string> interface_addresses() {
 bool has_own_address(const address_list& addresses) {
   const auto own = interface_addresses();
   for (const auto* a = addresses.get(); a != nullptr; a = a->ai_next)
-    if (const auto ip = ip_text(*a->ai_addr); own.contains(ip) || is_loopback({ip})) return true;
+    if (own.contains(ip_text(*a->ai_addr)) || is_loopback(*a->ai_addr)) return true;
   return false;
 }
 

@@ -5,8 +5,9 @@
 //      ▲           │ what the handshake has to say
 //      └── wire ◄──┴── send ◄── plain bytes
 //
-// TLS 1.2 and later, without renegotiation, compression and resumption. Faults are values, and
-// their texts are lines for the log.
+// TLS 1.2 and later, without renegotiation, compression and resumption. A peer proves who it is
+// with a certificate, or with a shared secret, which is a pre-shared key of TLS 1.3. Faults are
+// values, and their texts are lines for the log.
 #pragma once
 
 #include <chrono>
@@ -23,15 +24,18 @@
 
 #include "hello_guard.h"
 
-struct ssl_ctx_st;  // OpenSSL's SSL_CTX
-struct ssl_st;      // OpenSSL's SSL
+struct ssl_st;  // OpenSSL's SSL
 
 namespace troupe {
 
 // How a certificate has a name, from worst to best.
 enum class tls_name_match : uint8_t { none, wildcard, exact };
 
-// One connection, for one thread at a time. After an error a session only repeats it.
+class tls_settings;
+struct tls_credentials;
+
+// One connection, for one thread at a time. After an error a session only repeats it. It fails once
+// the peer's secret or CA is gone from the files.
 class tls_session {
  public:
   ~tls_session();
@@ -61,6 +65,8 @@ class tls_session {
   // may match. The subject counts only in a certificate without alternative names.
   bool peer_is(const std::string& host) const;
   tls_name_match match_of_peer(const std::string& host) const;
+  // Whether the peer has proved that it knows a secret. It has shown no certificate then.
+  bool peer_has_secret() const;
 
  private:
   friend class tls_settings;
@@ -69,16 +75,21 @@ class tls_session {
     std::vector<char>* out = nullptr;
   };
   class call;
+  struct callbacks;
 
-  explicit tls_session(ssl_ctx_st* context);
-  void start_client(const std::string& expected);
+  explicit tls_session(std::shared_ptr<tls_settings> settings);
+  void start_client(const std::string& expected, size_t secret);
   void start_server(bool asks_for_certificate);
 
+  absl::Status check_trust();
   absl::Status shake_hands(std::string_view bytes);
   absl::Status decrypt(size_t expected, std::vector<char>& plain);
   absl::Status encrypt(std::string_view bytes);
   absl::Status outcome();
 
+  const std::shared_ptr<tls_settings> settings_;
+  std::shared_ptr<const tls_credentials> credentials_;  // by which the peer was last judged
+  std::string secret_id_;                               // of the secret that was offered
   ends ends_;  // where OpenSSL reads and writes, during a call
   hello_guard guard_;
   bool established_ = false;
@@ -88,13 +99,17 @@ class tls_session {
   std::unique_ptr<ssl_st, void (*)(ssl_st*)> ssl_;
 };
 
-// PEM files. A client may have no certificate and no key, and shows none then. A server may have no
-// authorities, and asks for no client certificate then. The certificate's file may have those of
-// intermediate authorities after its own.
+// PEM files, and a file of secrets. A client may have no certificate and no key, and shows none
+// then. A server may have no authorities, and asks for no client certificate then. The
+// certificate's file may have those of intermediate authorities after its own.
 struct tls_files {
-  std::string certificate;
-  std::string key;
-  std::string authorities;
+  std::string certificate = {};
+  std::string key = {};
+  std::string authorities = {};
+  // A secret on each line. A peer that has one of them needs no certificate.
+  std::string secret_file = {};
+
+  bool operator==(const tls_files&) const = default;
 };
 
 // When the first certificate of each file expires. Nothing: there is no such file.
@@ -104,15 +119,15 @@ struct tls_expiry {
 };
 
 // What all connections of one side share. Thread safe.
-class tls_settings {
+class tls_settings : public std::enable_shared_from_this<tls_settings> {
  public:
   // kInvalidArgument names the file and the reason. An expired certificate is only worth a warning
   // in the log, since the clock may be what is wrong.
   static absl::StatusOr<std::shared_ptr<tls_settings>> load(tls_files files);
 
-  // Reads the files again if one of them has changed, for the sessions that begin after it. When
-  // they cannot be used, the old ones stay in use, the error says why, and the next call tries
-  // again.
+  // Reads the files again if one of them has changed. Only the secrets and CAs that are in them now
+  // are trusted, whatever else is wrong. The old certificate and key stay in use if the new ones
+  // are unusable. After an error the next call tries again.
   absl::Status refresh();
   // Calls `refresh`, and logs its error unless the last call had the same.
   void refresh_or_warn();
@@ -129,25 +144,27 @@ class tls_settings {
   bool shares_ca_with(tls_settings& other);
   // Of the certificates in use. Reads no file.
   tls_expiry expiry();
+  const tls_files& files() const { return files_; }
+  size_t secret_count();
 
   // `expected` is the host, a DNS name or an IP address, that the server's certificate must be for.
-  std::unique_ptr<tls_session> connect(const std::string& expected);
-  // Requires a certificate of the client if there are authorities.
+  // A handshake can offer only one secret: that with this index, if there is one.
+  std::unique_ptr<tls_session> connect(const std::string& expected, size_t secret = 0);
+  // Requires a secret or a certificate of the client if there are secrets or authorities.
   std::unique_ptr<tls_session> accept();
 
  private:
-  using context = std::shared_ptr<ssl_ctx_st>;
+  friend class tls_session;
 
   explicit tls_settings(tls_files files) : files_(std::move(files)) {}
-  static absl::StatusOr<context> read(const tls_files& files);
   std::string stamps() const;
-  context current();
+  std::shared_ptr<const tls_credentials> current();
 
   const tls_files files_;
   std::mutex refreshing_;  // guards `stamps_`
   std::string stamps_;     // of the files that are in use
   std::mutex mutex_;       // guards the members below; never held while a file is read
-  context context_;
+  std::shared_ptr<const tls_credentials> credentials_;
   absl::Status last_refresh_;
 };
 

@@ -6,6 +6,7 @@
 #include <openssl/x509v3.h>
 
 #include "actors/network/tls/certificates.h"
+#include "actors/network/tls/credentials.h"
 #include "actors/network/tls/faults.h"
 #include "actors/network/tls/tls.h"
 
@@ -77,7 +78,10 @@ class tls_session::call {
   tls_session& session_;
 };
 
-tls_session::tls_session(ssl_ctx_st* context) : ssl_(::SSL_new(context), &::SSL_free) {
+tls_session::tls_session(std::shared_ptr<tls_settings> settings)
+    : settings_(std::move(settings)),
+      credentials_(settings_->current()),
+      ssl_(::SSL_new(credentials_->context.get()), &::SSL_free) {
   if (ssl_ == nullptr) {
     end_ = absl::ResourceExhaustedError("no memory for a TLS session");
     return;
@@ -89,7 +93,7 @@ tls_session::tls_session(ssl_ctx_st* context) : ssl_(::SSL_new(context), &::SSL_
 
 tls_session::~tls_session() = default;
 
-void tls_session::start_client(const std::string& expected) {
+void tls_session::start_client(const std::string& expected, size_t) {
   if (!end_.ok()) return;
   ::SSL_set_connect_state(ssl_.get());
   ::SSL_set_verify(ssl_.get(), SSL_VERIFY_PEER, &refuse_with_reason);

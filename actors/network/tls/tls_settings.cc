@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "actors/network/tls/certificates.h"
+#include "actors/network/tls/credentials.h"
 #include "actors/network/tls/pem_files.h"
 #include "actors/network/tls/tls.h"
 #include "proto/trace.h"
@@ -65,6 +66,14 @@ absl::Status respond(tls_session& session, std::vector<char>& wire) {
   return session.receive({received.data(), received.size()}, plain, wire);
 }
 
+absl::StatusOr<std::shared_ptr<SSL_CTX>> read_context(const tls_files& files) {
+  auto context = new_context();
+  if (context == nullptr) return absl::ResourceExhaustedError("no memory for TLS");
+  if (auto loaded = load_pem_files(context.get(), files, files); !loaded.ok()) return loaded;
+  if (!files.certificate.empty()) warn_of_dates(context.get(), files.certificate);
+  return context;
+}
+
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<tls_settings>> tls_settings::load(tls_files files) {
@@ -80,12 +89,12 @@ absl::Status tls_settings::refresh() {
   // Taken before the files are read: a change in between shows at the next call.
   auto stamps = this->stamps();
   if (stamps == stamps_) return absl::OkStatus();
-  auto fresh = read(files_);
+  auto fresh = read_context(files_);
   if (!fresh.ok()) return fresh.status();
   if (!std::exchange(stamps_, std::move(stamps)).empty())
     TROUPE_EVENT(info) << files_.certificate << ": new certificates are in use";
   const std::lock_guard lock(mutex_);
-  context_ = std::move(*fresh);
+  credentials_ = std::make_shared<tls_credentials>(tls_credentials{*std::move(fresh)});
   return absl::OkStatus();
 }
 
@@ -110,7 +119,7 @@ std::string tls_settings::own_fault(const std::string& host) {
 }
 
 std::string tls_settings::server_fault() {
-  const auto context = current();
+  const auto context = current()->context;
   X509* own = ::SSL_CTX_get0_certificate(context.get());
   if (own == nullptr) return "there is none";
   if (const auto why = date_fault(own); !why.empty()) return "it " + why;
@@ -123,12 +132,12 @@ bool tls_settings::is_for(const std::string& name) {
 }
 
 tls_name_match tls_settings::own_match(const std::string& name) {
-  return match_name(::SSL_CTX_get0_certificate(current().get()), name);
+  return match_name(::SSL_CTX_get0_certificate(current()->context.get()), name);
 }
 
 // Compares keys, since a renewed CA has another certificate and accepts the same signatures.
 bool tls_settings::shares_ca_with(tls_settings& other) {
-  const auto mine = current(), theirs = other.current();
+  const auto mine = current()->context, theirs = other.current()->context;
   for (const X509* a : trusted_cas(mine.get()))
     for (const X509* b : trusted_cas(theirs.get()))
       if (::EVP_PKEY_eq(::X509_get0_pubkey(a), ::X509_get0_pubkey(b)) == 1) return true;
@@ -136,28 +145,20 @@ bool tls_settings::shares_ca_with(tls_settings& other) {
 }
 
 tls_expiry tls_settings::expiry() {
-  const auto context = current();
+  const auto context = current()->context;
   return {earliest_expiry(own_chain(context.get())), earliest_expiry(trusted_cas(context.get()))};
 }
 
-std::unique_ptr<tls_session> tls_settings::connect(const std::string& expected) {
-  std::unique_ptr<tls_session> session(new tls_session(current().get()));
-  session->start_client(expected);
+std::unique_ptr<tls_session> tls_settings::connect(const std::string& expected, size_t secret) {
+  std::unique_ptr<tls_session> session(new tls_session(shared_from_this()));
+  session->start_client(expected, secret);
   return session;
 }
 
 std::unique_ptr<tls_session> tls_settings::accept() {
-  std::unique_ptr<tls_session> session(new tls_session(current().get()));
+  std::unique_ptr<tls_session> session(new tls_session(shared_from_this()));
   session->start_server(!files_.authorities.empty());
   return session;
-}
-
-absl::StatusOr<tls_settings::context> tls_settings::read(const tls_files& files) {
-  auto context = new_context();
-  if (context == nullptr) return absl::ResourceExhaustedError("no memory for TLS");
-  if (auto loaded = load_pem_files(context.get(), files, files); !loaded.ok()) return loaded;
-  if (!files.certificate.empty()) warn_of_dates(context.get(), files.certificate);
-  return context;
 }
 
 // What changes when one of the files is written, replaced, or given other permissions. The time of
@@ -174,9 +175,9 @@ std::string tls_settings::stamps() const {
   return all;
 }
 
-tls_settings::context tls_settings::current() {
+std::shared_ptr<const tls_credentials> tls_settings::current() {
   const std::lock_guard lock(mutex_);
-  return context_;
+  return credentials_;
 }
 
 }  // namespace troupe

@@ -1,6 +1,5 @@
 #include "actors/operations/api/api_port.h"
 
-#include <netinet/in.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "actors/member.h"
 #include "actors/network/certificate_watcher.h"
+#include "actors/network/loopback.h"
 #include "actors/network/sockets.h"
 #include "actors/operations/api/conditions.h"
 #include "actors/operations/api/openapi.h"
@@ -31,17 +31,8 @@ absl::Status wrong_api_option(const char* name, const auto&... why) {
   return absl::InvalidArgumentError(absl::StrCat(name, ": ", why...));
 }
 
-// The socket decides, since a name may resolve to any address.
-bool is_bound_to_loopback(const std::unique_ptr<socket_holder>& socket) {
-  union {
-    sockaddr any;
-    sockaddr_in v4;
-    sockaddr_in6 v6;
-  } own{};
-  socklen_t size = sizeof own;
-  if (::getsockname(socket->get(), &own.any, &size) != 0) return false;
-  return own.any.sa_family == AF_INET ? ntohl(own.v4.sin_addr.s_addr) >> 24 == IN_LOOPBACKNET
-                                      : IN6_IS_ADDR_LOOPBACK(&own.v6.sin6_addr);
+bool is_on_loopback(const std::unique_ptr<socket_holder>& socket) {
+  return is_bound_to_loopback(socket->get());
 }
 
 template <class File>
@@ -174,11 +165,11 @@ absl::Status api_port::listen(const member_options& options) {
   if (!sockets.ok())
     return absl::UnavailableError(absl::StrCat("api-address: cannot listen on ", o.address, ": ",
                                                sockets.status().message()));
-  if (!tokens_) std::erase_if(*sockets, std::not_fn(is_bound_to_loopback));
+  if (!tokens_) std::erase_if(*sockets, std::not_fn(is_on_loopback));
   if (sockets->empty())
     return wrong_api_option("api-address", "without api-token-file it must be a loopback ",
                             "address, such as 127.0.0.1");
-  if (!certificate_ && !std::ranges::all_of(*sockets, is_bound_to_loopback))
+  if (!certificate_ && !std::ranges::all_of(*sockets, is_on_loopback))
     TROUPE_EVENT(warn) << "without api-tls-cert, the API's tokens travel unencrypted";
   http::listener_options limits{.max_connections = o.max_connections,
                                 .max_body_bytes = 1 << 20,

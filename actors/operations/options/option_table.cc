@@ -73,7 +73,7 @@ std::vector<option> of_tls(member_options& m) {
       {"tls_operators", &m.tls_operators, "names of the certificates that may use all of ctl"},
       {"tls_clients", &m.tls_clients,
        "names of the certificates that may only write, read and ask for the status"},
-      {"tls_allow_plaintext", &m.tls_allow_plaintext,
+      {"tls_allow_plaintext", &m.insecure_raft_port,
        "while a cluster moves to TLS: also allow plaintext with unauthenticated peers"},
   };
 }

@@ -19,7 +19,8 @@ absl::StatusOr<security> security_of(caf::actor_system& system, const member_opt
                                      const std::string& address);
 // On its middleman, CAF has its own copy of the certificates.
 inline security for_own_connections(const security& loaded, const network_options& network) {
-  return network.is_middleman() ? security{.roles = loaded.roles} : loaded;
+  return network.is_middleman() ? security{.insecure = loaded.insecure, .roles = loaded.roles}
+                                : loaded;
 }
 
 absl::Status serve_pages(const auto& node_or_host, status_page_options options,

@@ -194,11 +194,11 @@ absl::StatusOr<security> security_of(caf::actor_system& system, const member_opt
   TROUPE_TRY_LET(auto how, load_security(options.tls));
   how.name = options.tls_name;
   how.allowed_names = split_list(options.tls_allowed_names);
-  how.plain_too = options.tls_allow_plaintext;
+  how.insecure = options.insecure_raft_port;
   if (how.allowed_names.empty() && !options.tls_allowed_names.empty())
     return invalid("tls-allowed-names", "has no name");
   if ((!how.tls || options.network.is_middleman()) &&
-      (!how.name.empty() || !how.allowed_names.empty() || how.plain_too))
+      (!how.name.empty() || !how.allowed_names.empty() || how.insecure))
     return invalid("tls", "names and plaintext need a certificate, and Troupe's own network");
   how.roles = {split_list(options.tls_members), split_list(options.tls_operators),
                split_list(options.tls_clients)};

@@ -42,6 +42,8 @@ class record_database {
   virtual absl::Status write(std::span<const record> changes) = 0;
   // The range has an end. What a pass over a whole table reads is not worth caching.
   virtual std::unique_ptr<cursor> open_cursor(const key_range& range, bool fills_cache) = 0;
+  // As machine::remove_erased. An open cursor keeps the files that it reads.
+  virtual absl::StatusOr<bool> remove_erased() { return true; }
 };
 
 // The place for the databases of one host. Thread safe.

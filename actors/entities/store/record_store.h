@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
 
 namespace troupe::entity_detail {
 
@@ -64,6 +65,8 @@ class record_store {
   virtual bool is_on_disk() const = 0;
   // Throws if the disk has failed. Call it after code that may have caught that exception.
   virtual void check() const = 0;
+  // As machine::remove_erased.
+  virtual absl::StatusOr<bool> remove_erased() { return true; }
 };
 
 std::unique_ptr<record_store> make_memory_store();

@@ -5,6 +5,8 @@
 #include <memory>
 #include <optional>
 
+#include <absl/status/statusor.h>
+
 #include "../proto/frames.h"
 #include "../proto/ids.h"
 #include "../proto/machine_entries.h"
@@ -112,6 +114,11 @@ class machine_features {
   virtual void skip(log_index /*last*/) {}
   // Whether calls wait for a disk, so that the state_machine actor needs a thread of its own.
   virtual bool blocks() const { return false; }
+  // Removes erased and overwritten data from the machine's own files (compaction::erase_within).
+  // The node repeats the call, with commands in between, until it returns true or an error; no call
+  // may take long. True: the files have nothing that was erased before the first of these calls. No
+  // source of a snapshot or digest is older than that call. `restore` ends the series.
+  virtual absl::StatusOr<bool> remove_erased() { return true; }
 
   // -- for a machine that hands out numbers -------------------------------------------------------
 

@@ -123,6 +123,11 @@ class log_storage {
   // How far a purge up to `last` gets if it frees no more than about `most` bytes; always beyond
   // purged() if `last` is. A storage that cannot tell returns `last`.
   virtual log_index purge_within(byte_count /*most*/, log_index last) const { return last; }
+  // Removes the bytes of entries that the log no longer has from all files. The caller repeats the
+  // call, with others in between, until it returns true or an error; no call may take long. True:
+  // the files have no entry that had left the log before the first of these calls.
+  // kResourceExhausted, when the disk has no space for it, is not sticky.
+  virtual absl::StatusOr<bool> remove_purged() { return true; }
   // Forgets the whole log and starts it again after `to`, the end of the snapshot that replaced it.
   // Durable when it returns; a crash before that leaves either the old log or the empty new one.
   virtual absl::Status reset(const log_tail& to) = 0;

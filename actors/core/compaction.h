@@ -31,6 +31,9 @@ struct compaction {
   // A node that makes snapshots by itself also makes one when a replay would take this long; 0: not
   // for this reason.
   duration snapshot_after_replay = std::chrono::seconds(10);
+  // Erased and overwritten data leaves the node's files within this time; 0: only on an order. A
+  // node that makes no snapshots by itself also waits for an order.
+  duration erase_within = std::chrono::hours(24);
 
   bool operator==(const compaction&) const = default;
 };

@@ -61,7 +61,8 @@ journal_actor::behavior_type journal_writer::behavior() {
             written_ = true;
             add(std::move(m));
           },
-          [this](const probe_journal&) { return on_probe(); }, [this](const sync_now&) { sync(); }};
+          [this](const probe_journal&) { return on_probe(); },
+          [](const wipe_journal&) { return done{}; }, [this](const sync_now&) { sync(); }};
 }
 
 }  // namespace troupe

@@ -201,6 +201,7 @@ PUBLIC_HEADERS = [
     "storage/rocksdb/rocksdb_records.h",
     "storage/rocksdb/rocksdb_storage.h",
     "storage/rocksdb/sync_mark.h",
+    "storage/snapshots/erasure_note.h",
     "storage/snapshots/links.h",
     "storage/snapshots/snapshot_file.h",
     "storage/snapshots/snapshot_store.h",

@@ -69,6 +69,9 @@ class group_storage {
   // Moves the journal's content to the groups' files, while commits and writers go on. A full disk
   // is no error, but shows in used(). An error is final for the host.
   virtual absl::Status checkpoint() = 0;
+  // Makes a checkpoint, and overwrites all records that were written before the call. Commits and
+  // writers go on. kResourceExhausted on a full disk; any other error is final for the host.
+  virtual absl::Status wipe_journal() { return absl::OkStatus(); }
 
   using usage = group_usage;
   // Never waits for the disk.

@@ -8,6 +8,7 @@
 //   <dir>/beginning                        a copy of the newest header, in case that snapshot is
 //                                          corrupt or gone
 //   <dir>/DIVERGED                         why the node's state is wrong, until there is a snapshot
+//   <dir>/erasure                          an erasure_note
 //   <dir>/recorder                         the machine's results and its work in progress
 //
 // A snapshot gets its name when all of it is durable, so a crash at any point leaves the old one or
@@ -29,6 +30,7 @@
 
 #include "../env/env.h"
 #include "../env/retired_files.h"
+#include "erasure_note.h"
 #include "snapshot_file.h"
 
 namespace troupe::storage {
@@ -109,6 +111,11 @@ class snapshot_store {
   absl::Status keep();
   // Drops the unfinished snapshot.
   absl::Status give_up();
+
+  // The last saved note; an empty one if that is missing or corrupt.
+  erasure_note erasure() const;
+  // Makes the note durable, and before that the removal of links.
+  absl::Status save_erasure(const erasure_note& note);
 
   // As env::map, for actors/protocol/recorder.
   absl::StatusOr<std::shared_ptr<void>> map_recorder(size_t size) {

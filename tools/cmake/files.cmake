@@ -1295,6 +1295,7 @@ set(troupe_headers
   "storage/rocksdb/rocksdb_records.h"
   "storage/rocksdb/rocksdb_storage.h"
   "storage/rocksdb/sync_mark.h"
+  "storage/snapshots/erasure_note.h"
   "storage/snapshots/links.h"
   "storage/snapshots/seed.h"
   "storage/snapshots/snapshot_file.h"

@@ -149,6 +149,8 @@ std::vector<option> of_snapshots(node_config& config) {
        "the log keeps this many entries before a snapshot, in whole batches; a restart brings back "
        "the whole segment of up to 64MiB in which they begin"},
       {"keep_bytes", &c.keep_bytes, "approximate size limit of the entries that stay in the log"},
+      {"erase_within", &c.erase_within,
+       "erased and overwritten data leaves all files within this time; 0: only with ctl snapshot"},
       {"snapshot_rate", &c.snapshot_rate,
        "bytes per second at which a snapshot is written; files that it links are read 16 times as "
        "fast; 0: no limit"},

@@ -83,6 +83,9 @@ struct metrics {
   // loads. Each is empty when there is none.
   snapshot_progress making, receiving, restoring;
   std::map<node_id, snapshot_progress> sending;  // by follower
+  // The node's files have nothing that the entries up to here have erased or overwritten.
+  log_index erased;
+  bool is_erasing = false;  // it removes such data now
   // The greatest commit index that a leader told this node. Never below `committed`.
   log_index cluster_committed;
 

@@ -53,5 +53,7 @@ struct commit_journal {
 };
 // The same, but it uses the disk even if nothing was written, and `done` answers.
 struct probe_journal {};
+// `done` answers when the journal has none of the records that were written before.
+struct wipe_journal {};
 
 }  // namespace troupe

@@ -55,17 +55,19 @@ using snapshot_sink_actor = caf::typed_actor<
     replies_to<begin_snapshot>::with<done>, replies_to<add_to_snapshot>::with<added_to_snapshot>,
     replies_to<stage>::with<staged>, replies_to<open_snapshot>::with<opened_snapshot>,
     replies_to<backup_request>::with<backup_reply>, replies_to<quarantine>::with<done>,
-    reacts_to<watch_snapshots>, reacts_to<watch_news>, reacts_to<diverged>, reacts_to<tick>>;
+    replies_to<note_erasure>::with<done>, reacts_to<watch_snapshots>, reacts_to<watch_news>,
+    reacts_to<diverged>, reacts_to<tick>>;
 
 // Hosts the user's machine.
 using state_machine_actor = caf::typed_actor<
     reacts_to<apply>, reacts_to<query>, replies_to<visit>::with<done>,
     replies_to<hash_log>::with<log_hash>, replies_to<make_snapshot>::with<made_snapshot>,
-    reacts_to<load_snapshot>, reacts_to<snapshot_quarantined>,
-    replies_to<watch_machine>::with<machine_state>, reacts_to<configure>, reacts_to<snapshot_more>,
-    reacts_to<answer_more>, reacts_to<digest_more>, replies_to<read_entries>::with<entry_slice>,
-    reacts_to<make_room>, reacts_to<diverged>, reacts_to<server_news>, reacts_to<handler_news>,
-    reacts_to<purge_news>, reacts_to<tick>, replies_to<standing_query>::with<outcome>>;
+    replies_to<make_clean_snapshot>::with<made_clean_snapshot>, reacts_to<load_snapshot>,
+    reacts_to<snapshot_quarantined>, replies_to<watch_machine>::with<machine_state>,
+    reacts_to<configure>, reacts_to<snapshot_more>, reacts_to<answer_more>, reacts_to<digest_more>,
+    replies_to<read_entries>::with<entry_slice>, reacts_to<make_room>, reacts_to<diverged>,
+    reacts_to<server_news>, reacts_to<handler_news>, reacts_to<purge_news>, reacts_to<tick>,
+    replies_to<standing_query>::with<outcome>>;
 
 // Brings what ordinary threads want to their node.
 using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, reacts_to<tick>>;
@@ -74,8 +76,9 @@ using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, react
 using herald_actor = caf::typed_actor<reacts_to<stir>, reacts_to<tick>>;
 
 // One for each host of groups: makes the logs of all its replicas durable.
-using journal_actor = caf::typed_actor<reacts_to<commit_journal>,
-                                       replies_to<probe_journal>::with<done>, reacts_to<sync_now>>;
+using journal_actor =
+    caf::typed_actor<reacts_to<commit_journal>, replies_to<probe_journal>::with<done>,
+                     replies_to<wipe_journal>::with<done>, reacts_to<sync_now>>;
 
 // One for each host of groups: watches the other hosts, wakes replicas and spreads the leaders.
 using coordinator_actor =

@@ -168,6 +168,7 @@ struct sync_now {};
 // Removes all entries up to `upto`, which a snapshot covers. log_state answers.
 struct purge_log {
   log_index upto;
+  bool erases = false;  // the answer waits until no file has their bytes
 };
 // Starts the log again behind this snapshot, the newest one, unless the log has the snapshot's last
 // entry. Fenced like append. log_state answers.
@@ -452,6 +453,9 @@ struct elect {  // the node `who` starts an election now; refused while another 
 };
 struct snapshot_now {  // the node `who` makes a snapshot; the answer tells where it ends
   node_id who;
+  // It also purges its log, and answers when its files have nothing that was erased or overwritten
+  // before. Releases before 0.8.0 ignore this.
+  bool erases = false;
 };
 struct purge_now {  // the node `who` purges its log up to `upto`, as far as its snapshot covers it
   node_id who;
@@ -545,6 +549,8 @@ struct status {
   core::founding_id founding = {};  // as in metrics
   // The addresses in `members` may be those of the cluster that this one was copied from.
   bool is_relocated = false;
+  log_index erased = {};  // these two as in metrics
+  bool is_erasing = false;
 };
 
 }  // namespace troupe

@@ -7,6 +7,7 @@
 
 #include "../../../proto/ids.h"
 #include "../../../proto/machine_entries.h"
+#include "../../../storage/snapshots/erasure_note.h"
 #include "../../core/machine_reports.h"
 #include "../../core/space_policy.h"
 
@@ -23,6 +24,7 @@ struct disk_news {
 // From the snapshot sink, which may be too busy to answer a request when the disk is full.
 struct snapshot_news {
   log_index end;  // of the newest snapshot; 0 if there is none, or it is corrupt or has diverged
+  storage::erasure_note erasure = {};
 };
 
 // From the state machine to the server, which passes it on to the leader.

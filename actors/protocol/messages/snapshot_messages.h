@@ -10,6 +10,7 @@
 
 #include "../../../proto/file_place.h"
 #include "../../../proto/ids.h"
+#include "../../../storage/snapshots/erasure_note.h"
 #include "../../../storage/snapshots/snapshot_file.h"
 #include "../../core/compaction.h"
 
@@ -22,7 +23,8 @@ namespace troupe {
 // received.
 struct begin_snapshot {
   storage::snapshot_meta meta;
-  core::growth since = {};  // of the log, since the snapshot before
+  core::growth since = {};   // of the log, since the snapshot before
+  bool may_replace = false;  // the newest snapshot, if that ends at the same entry
 };
 // The next piece of the state. The answer comes when the piece is written.
 struct add_to_snapshot {
@@ -60,6 +62,11 @@ struct quarantine {
   log_id snapshot;
   absl::Status loss;  // as its reader returned it
 };
+// The sink removes what is left of snapshots before `note.upto`, and saves the note. `done`
+// answers.
+struct note_erasure {
+  storage::erasure_note note;
+};
 // From now on the sink tells `server` which snapshots it kept, and `machine` which were corrupt.
 struct watch_snapshots {
   caf::strong_actor_ptr server;
@@ -86,6 +93,15 @@ struct snapshot_quarantined {
 struct make_snapshot {};
 struct made_snapshot {
   log_index last;
+};
+// Asks the machine to remove erased data from its own files, and then for a snapshot, which so has
+// none either. Neither is needed if the state has not changed after the entry `clean_up_to`.
+struct make_clean_snapshot {
+  log_index clean_up_to;
+};
+struct made_clean_snapshot {
+  log_index last;         // of the newest snapshot
+  log_index clean_up_to;  // the files of machine and snapshot have nothing that was erased by then
 };
 // The newest snapshot is ahead of the machine, which loads that snapshot in place of its state.
 struct load_snapshot {};

@@ -76,7 +76,10 @@ using message_types = compat::type_list<
     // tasks
     entity_detail::serve_worker, entity_detail::add_courier, entity_detail::tasks_wait,
     entity_detail::attempt_order, entity_detail::worker_result, entity_detail::worker_news,
-    entity_detail::attempt_event, entity_detail::drain_tasks>;
+    entity_detail::attempt_event, entity_detail::drain_tasks,
+    // erasure
+    struct make_clean_snapshot, struct made_clean_snapshot, struct note_erasure,
+    struct wipe_journal>;
 // clang-format on
 
 }  // namespace troupe

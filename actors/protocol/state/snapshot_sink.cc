@@ -287,6 +287,7 @@ snapshot_sink_actor::behavior_type snapshot_sink::behavior() {
       [this](const open_snapshot&) { return on_open(); },
       [this](const backup_request& m) { return on_backup(m); },
       [this](const quarantine& m) { return on_quarantine(m); },
+      [](const note_erasure&) { return done{}; },
       [this](const diverged& m) { on_diverged(m); },
       [this](const watch_snapshots& m) { on_watch(m); },
       [this](const watch_news&) { on_watch_news(); },

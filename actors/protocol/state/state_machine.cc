@@ -594,6 +594,7 @@ state_machine_actor::behavior_type state_machine::behavior() {
         digests_.give_up();
         return snapshots_.on_make_snapshot();
       },
+      [](const make_clean_snapshot&) { return made_clean_snapshot{}; },
       [this](const load_snapshot&) { on_load_snapshot(); },
       [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
       [this](const watch_machine&) { return on_watch_machine(); },

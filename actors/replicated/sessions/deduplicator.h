@@ -75,6 +75,7 @@ class deduplicator final : public machine, public wrapper_hooks {
   std::optional<log_index> applied_inside() const override { return held_; }
   void skip(log_index last) override;
   bool blocks() const override { return inner_->blocks(); }
+  absl::StatusOr<bool> remove_erased() override { return inner_->remove_erased(); }
 
  private:
   // The bundle that is being applied. The node may divide a bundle among several calls of apply().

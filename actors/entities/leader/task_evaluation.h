@@ -13,9 +13,10 @@ class task_evaluation {
   explicit task_evaluation(outcome_maker& maker) : maker_(maker) {}
 
   std::string take_reports(const task_reports& reports);
-  // These two are an operator's.
+  // These three are an operator's.
   std::string end_backoffs();
   std::string fail(std::string_view task_id);
+  std::string fail(uint64_t agenda_id);
   // Gives some cancelled tasks their responses. Returns false if one must wait for the members.
   bool respond_to_cancelled();
 

@@ -30,7 +30,7 @@ struct pending_calls {};  // with a wanted_calls, for call_batches
 struct waiting_calls {};  // for the call_backlog of each target
 struct news {};           // with a client_report, for client_news
 struct failures {};       // for entity_failures, which only a shard has
-struct pending_work {     // for a work_page (work_page.h)
+struct held_work {        // for a held_page (effects/held_page.h)
   uint64_t after_id = 0;
 };
 
@@ -66,7 +66,8 @@ struct pause_calls {   // returns as agenda::pause_calls
 struct set_held {  // as agenda::set_held; returns whether the work was held before
   uint64_t is_on = 0;
 };
-struct cancel_held {  // with the ids of timers and outputs; returns a cancel_receipt (work_page.h)
+struct cancel_held {  // returns how many timers, tasks and outputs it has found
+  uint64_t id = 0;
 };
 
 // -- in place of a write --
@@ -84,7 +85,7 @@ struct other {
 using any = std::variant<known_messages, outputs, acknowledge, description, types, refused,
                          pending_calls, calls, responses, news, report, decision, last_decision,
                          requirements, name_life, waiting_calls, fail_calls, pause_calls, failures,
-                         idempotent, pending_work, set_held, cancel_held, other>;
+                         idempotent, held_work, set_held, cancel_held, other>;
 // What the log stores for each of these but the last. The gaps, and the numbers up to 49, are those
 // of entities/program/shard_requests.h.
 inline constexpr std::array<uint8_t, std::variant_size_v<any> - 1> numbers{

@@ -291,26 +291,33 @@ class shard {
   static void add_response_handler([[maybe_unused]] shard_program& p) {
     constexpr bool is_listed = decltype(responses_of<Caller>())::template has<Response>;
     if constexpr (is_workflow<Caller>) {
-      [[maybe_unused]] const auto respond = [](std::string_view body, entity_write& w) {
-        const auto r = decode_response<Wrapper>(body);
-        if (r) Caller::on_response(*r, w);
-        return r.has_value();
-      };
       if constexpr (Caller::template may_be_step<typename Response::response_to>)
-        p.add_handler(id_of<Wrapper>(), id_of<Caller>(), {respond});
+        p.add_handler(id_of<Wrapper>(), id_of<Caller>(),
+                      responder<Caller, Wrapper, Response>(true));
     } else if constexpr (is_listed || overloads::own<Caller, Response, entity_effects<Caller>>) {
       mistakes::check_event<Caller, Response>();
-      const auto respond = [](std::string_view body, entity_write& w) {
-        const auto r = decode_response<Wrapper>(body);
-        if (r)
-          handle<Caller, true>(
-              Response{r->id, r->request.message, r->result, r->error, r->is_result_lost,
-                       w.is_for_earlier_entity(), r->is_of_task},
-              w);
-        return r.has_value();
-      };
-      p.add_handler(id_of<Wrapper>(), id_of<Caller>(), {respond, is_listed});
+      p.add_handler(id_of<Wrapper>(), id_of<Caller>(),
+                    responder<Caller, Wrapper, Response>(is_listed));
     }
+  }
+
+  template <class Caller, class Wrapper, class Response>
+  static entity_handler responder(bool is_listed) {
+    return {respond<Caller, Wrapper, Response, false>, is_listed,
+            respond<Caller, Wrapper, Response, true>};
+  }
+
+  template <class Caller, class Wrapper, class Response, bool NeedsResult>
+  static bool respond(std::string_view body, entity_write& w) {
+    const auto r = decode_response<Wrapper>(body);
+    if (!r || (NeedsResult && !r->result)) return false;
+    if constexpr (is_workflow<Caller>)
+      Caller::on_response(*r, w);
+    else
+      handle<Caller, true>(Response{r->id, r->request.message, r->result, r->error,
+                                    r->is_result_lost, w.is_for_earlier_entity(), r->is_of_task},
+                           w);
+    return true;
   }
 
   template <class Caller, class Wrapper, class M>

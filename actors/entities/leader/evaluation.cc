@@ -145,11 +145,6 @@ const std::pair<const uint64_t, std::string>* evaluation::oldest_call(const std:
   return call != all.at(target).end() ? &*call : nullptr;
 }
 
-bool evaluation::respond(std::string_view entry, const translator& to_own) {
-  const auto m = maker_.is_entry_full() ? std::nullopt : address(parse_entry(entry), to_own);
-  return m && m->is(entity_message::kind::response) && !maker_.respond(*m);
-}
-
 // A call that ends without a response was set aside, unless it is a late response itself.
 void evaluation::note_if_set_aside(uint64_t id, std::string_view call) {
   const auto m = draft().program().address(call);
@@ -166,7 +161,9 @@ std::string evaluation::responses(const types_envelope& batch, const translator&
     if (call == nullptr || call->first != id) continue;
     const bool has_turn = entry.empty() || maker_.take_turn(turns::source::responses, batch.target);
     if (entry.empty()) note_if_set_aside(id, call->second);
-    if (entry.empty() || (has_turn && respond(entry, to_own))) {
+    const bool may_run = !entry.empty() && has_turn && !maker_.is_entry_full();
+    const auto m = may_run ? address(parse_entry(entry), to_own) : std::nullopt;
+    if (entry.empty() || (m && m->is(entity_message::kind::response) && !maker_.respond(*m))) {
       finished_[batch.target] = id;
       continue;
     }

@@ -40,7 +40,6 @@ class evaluation {
   std::optional<std::string> earlier_result(uint64_t caller, uint64_t id) const;
   handled_message handle_request(const addressed_message& m);
   void note_if_set_aside(uint64_t id, std::string_view call);
-  bool respond(std::string_view entry, const translator& to_own);
 
   outcome_maker& maker_;
   incoming_calls& incoming_;

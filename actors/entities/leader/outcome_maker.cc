@@ -55,12 +55,6 @@ std::string key_of_owner(const shard_program& program, const entity_id& entity_o
   return program.at(type).is_row() ? row_address(key).owner : key;
 }
 
-handled_message unhandled(const addressed_message& m, handled_message::cause by, caf::error why) {
-  auto h = without_effect(m);
-  h.fail(by, std::move(why));
-  return h;
-}
-
 // What the suspect_table knows the work by; empty if that is its message.
 // - A response is known by its id, since the next attempt of a task may have another result.
 // - So is a call, since equal calls are different work. Release 0.6.0 knows it by its message.

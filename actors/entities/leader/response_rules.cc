@@ -27,6 +27,7 @@ bool is_intended(const call_end& end) {
 }
 
 // How the error begins with which a response stays listed after its calls and tasks have started.
+// The agenda stores only the text of a failure, so that text marks such a response.
 constexpr char discarded_refund[] = "a refund may be lost, since this entity was erased";
 
 caf::error error_about(const addressed_message& m, const call_end& end, absl::string_view why) {
@@ -38,9 +39,7 @@ caf::error error_about(const addressed_message& m, const call_end& end, absl::st
 
 handled_message kept_for_operator(const addressed_message& m, const call_end& end,
                                   absl::string_view why) {
-  auto h = without_effect(m);
-  h.fail(handled_message::cause::handler, error_about(m, end, why));
-  return h;
+  return unhandled(m, handled_message::cause::handler, error_about(m, end, why));
 }
 
 // A refund that changes an erased entity vanishes with that change. If the handler has started a
@@ -64,8 +63,11 @@ std::optional<handled_message> run_refusal(const shard_draft& shard, const addre
 std::optional<handled_message> run_response(const shard_draft& shard, const addressed_message& m) {
   TROUPE_CHECK(m.is(entity_message::kind::response), "only a response tells how a call has ended");
   if (m.is_notification) return without_effect(m);
-  const auto end = m.type->end_in(m.entry.body);
   const auto* handler = handler_for(m.to, m.type->handlers);
+  // Most responses have a result. No rule below concerns those, so they are decoded only once.
+  if (handler != nullptr)
+    if (auto h = run_handler(shard, shard, m, {handler->run_with_result})) return h;
+  const auto end = m.type->end_in(m.entry.body);
   if (!end.is_of_task && !end.has_result && end.outcome != call_outcome::refused) {
     if (const auto* own = handler_for(m.to, m.type->unanswered_handlers))
       return run_handler(shard, shard, m, *own);

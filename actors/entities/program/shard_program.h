@@ -70,6 +70,8 @@ struct entity_handler {
   // Returns false if the message cannot be decoded. The exceptions of the handler pass through.
   bool (*run)(std::string_view body, entity_write& w) = nullptr;
   bool is_listed = true;  // false for a response that `responses` lacks, which 0.5.0 ignored
+  // Only for a response: as `run`, but also returns false if it has no result.
+  decltype(run) run_with_result = nullptr;
 };
 
 // What a response says, without its request and result.

@@ -66,6 +66,12 @@ handled_message without_effect(const addressed_message& m) {
   return h;
 }
 
+handled_message unhandled(const addressed_message& m, cause by, caf::error why) {
+  auto h = without_effect(m);
+  h.fail(by, std::move(why));
+  return h;
+}
+
 // No later handler could run on a state that cannot be loaded, not even to erase it.
 caf::error check_state(const entity_type& type, std::string_view state) {
   if (!type.is_loadable(state))
@@ -93,11 +99,11 @@ void handled_message::fail(cause by, caf::error why) {
 
 std::optional<handled_message> run_handler(const shard_draft& shard, const effect_limits& limits,
                                            const addressed_message& m) {
-  auto h = without_effect(m);
   if (m.is(entity_message::kind::task)) return std::nullopt;
   if (m.is(entity_message::kind::listing)) {
     const auto what = codec::decode_stored<list_entities>(m.entry.body);
     if (!what) return std::nullopt;
+    auto h = without_effect(m);
     h.fail(cause::limit, check_listing(*what));
     if (!h.error) h.result = result_with(shard.store().list(m.to.type, *what));
     return h;
@@ -105,10 +111,10 @@ std::optional<handled_message> run_handler(const shard_draft& shard, const effec
   const auto handler = m.type->handlers.find(m.to.type);
   TROUPE_CHECK(handler != m.type->handlers.end(), "each request and timer has a handler");
   if (!m.is_event())
-    h.fail(cause::limit,
-           check_own_key(m.to.key, shard.store().group(), shard.program().shard_count()));
-  if (!h.error) h.fail(cause::rollout, check_since_version(shard, m));
-  return h.error ? std::move(h) : run_handler(shard, limits, m, handler->second);
+    if (auto why = check_own_key(m.to.key, shard.store().group(), shard.program().shard_count()))
+      return unhandled(m, cause::limit, std::move(why));
+  if (auto why = check_since_version(shard, m)) return unhandled(m, cause::rollout, std::move(why));
+  return run_handler(shard, limits, m, handler->second);
 }
 
 std::optional<handled_message> run_handler(const shard_draft& shard, const effect_limits& limits,

@@ -68,6 +68,8 @@ struct handled_message {
 
 // An outcome that changes nothing but ends the timer or response, if `m` is one.
 handled_message without_effect(const addressed_message& m);
+// The same with an error.
+handled_message unhandled(const addressed_message& m, handled_message::cause by, caf::error why);
 
 // No error if the state or row is within the limits.
 caf::error check_state(const entity_type& type, std::string_view state);

@@ -153,7 +153,8 @@ void actor_machine::fail_calls(const std::string& target) {
   for (const auto& [id, bytes] : calls) {
     const auto request = parse_entry(bytes).value_or(message_entry{});
     const auto& how = program_.calls.at(request.id);
-    if (auto response = how.make_failure(id, request.body, call_failed_by_operator, is_result_lost))
+    if (auto response =
+            how.make_failure(id, request.body, {call_failed_by_operator, is_result_lost}))
       write_unlogged(*std::move(response), context_.at);
   }
   result_ = result_with(uint64_t{calls.size()});

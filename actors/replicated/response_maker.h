@@ -45,13 +45,11 @@ class response_maker {
     return entry_for(r);
   }
 
-  [[gnu::cold]] static std::optional<std::string> make_failure(uint64_t id,
-                                                               std::string_view request,
-                                                               std::string_view error,
-                                                               bool is_result_lost) {
+  [[gnu::cold]] static std::optional<std::string> make_failure(
+      uint64_t id, std::string_view request, actor_description::call::failure how) {
     auto sent = codec::decode_stored<Request>(request);
     if (!sent) return std::nullopt;
-    return entry_for({id, *std::move(sent), {}, std::string(error), is_result_lost});
+    return entry_for({id, *std::move(sent), {}, std::string(how.error), how.is_result_lost});
   }
 
   static void drop_result(made& r) {

@@ -168,9 +168,8 @@ uint64_t incoming_calls::drop(uint64_t agenda_id) {
   const auto m = store_.pending(agenda_id);
   const auto make = store_.program().description().calls.at(m.entry.id).make_failure;
   handled_message h{{m.to}};
-  admit_with_response(h, m,
-                      make(table_.all().at(agenda_id).id, m.entry.body, call_dropped_by_operator,
-                           /*is_result_lost=*/false));
+  admit_with_response(
+      h, m, make(table_.all().at(agenda_id).id, m.entry.body, {call_dropped_by_operator}));
   if (h.error) return 0;
   finish(agenda_id);
   return 1;

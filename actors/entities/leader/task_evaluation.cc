@@ -58,7 +58,7 @@ std::optional<std::string> task_evaluation::failure_of(uint64_t agenda_id,
                                                        std::string_view error) const {
   const auto& task = tasks_.all().at(agenda_id);
   const auto make = store_.program().description().calls.at(task.type).make_failure;
-  return make(task.id, store_.pending(agenda_id).entry.body, error, /*is_result_lost=*/false);
+  return make(task.id, store_.pending(agenda_id).entry.body, {error});
 }
 
 caf::error task_evaluation::finish(uint64_t agenda_id, const std::optional<std::string>& response) {

@@ -148,11 +148,8 @@ absl::StatusOr<type_hash> shard_program::find_named(const std::vector<type_hash>
 
 std::string schema_of_entity(const std::string& of_shard, const std::string& name) {
   const auto all = codec::schema::parse(of_shard);
-  if (!all) return "";
-  const auto field = std::ranges::find(all->root().parts, name, &codec::schema::part::name);
-  if (field == all->root().parts.end()) return "";
-  const auto& key_and_state = all->types[all->types[field->type].parts.at(0).type];
-  return all->of_type(key_and_state.parts.at(1).type).bytes();
+  const auto state = all ? all->values_of_map(name) : std::nullopt;
+  return state ? all->of_type(*state).bytes() : "";
 }
 
 }  // namespace troupe::entity_detail

@@ -62,15 +62,9 @@ std::string actor_format::why_unfit_to_replace(std::string_view description) con
   return other ? obstacle_in(check_program(program_, {*other})) : why_unreadable(description);
 }
 
-// A front sends a request as its own program handles it, and a node does not write for a read.
 std::string actor_format::why_unfit_beside(std::string_view description) const {
-  const auto other = program_types::parse(description).value_or(program_types());
-  for (const auto& [id, is_read] : program_.types.is_read)
-    if (other.is_read.contains(id) && other.is_read.at(id) != is_read)
-      return absl::StrCat(
-          name_of_type(id), ": its handler has ", is_read ? "gained" : "lost",
-          " `const`, so its requests would fail during the rollout; add a new message instead");
-  return "";
+  const auto other = program_types::parse(description);
+  return other ? why_const_differs(program_.types, *other) : "";
 }
 
 command_format::release_review actor_format::review_release(const predecessor& before) const {

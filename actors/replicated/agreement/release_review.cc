@@ -124,6 +124,16 @@ void review_wider_numbers(const program_types& before, const program_types& now,
 
 }  // namespace
 
+// A front sends a request as its own program handles it, and a node does not write for a read.
+std::string why_const_differs(const program_types& own, const program_types& other) {
+  for (const auto& [id, is_read] : own.is_read)
+    if (other.is_read.contains(id) && other.is_read.at(id) != is_read)
+      return absl::StrCat(
+          type_in(own, id).name, ": its handler has ", is_read ? "gained" : "lost",
+          " `const`, so its requests would fail during the rollout; add a new message instead");
+  return "";
+}
+
 review review_of(const actor_description& program, const command_format::predecessor& before) {
   const auto& own = program.types;
   const auto other = program_types::parse(before.description);

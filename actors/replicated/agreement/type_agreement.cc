@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/replicated/agreement/release_review.h"
 #include "actors/replicated/types/initial_values.h"
 #include "actors/replicated/types/renames.h"
 #include "storage/try.h"
@@ -34,10 +35,7 @@ std::string other_meaning_at(const program_types& other, const actor_description
     return renames.front();
   if (const auto values = changed_initial_values(other.state, own); !values.empty())
     return values.front();
-  for (const auto& [id, is_read] : own.types.is_read)
-    if (other.is_read.contains(id) && other.is_read.at(id) != is_read)
-      return type_in(own.types, id).name + ": its handler differs in `const`";
-  return "";
+  return why_const_differs(other, own.types);
 }
 
 }  // namespace

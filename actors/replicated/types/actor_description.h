@@ -47,6 +47,11 @@ struct actor_description {
   bool outputs_have_life = false;
 
   struct call {
+    struct failure {
+      std::string_view error;
+      bool is_result_lost = false;
+    };
+
     std::string result;  // the schema of the result that the caller expects
     type_hash response = 0;
     // These make the entry for the handler of the response. They return nullopt if the request or
@@ -54,8 +59,7 @@ struct actor_description {
     std::optional<std::string> (*make_response)(uint64_t id, std::string_view request,
                                                 std::string_view result) = nullptr;
     std::optional<std::string> (*make_failure)(uint64_t id, std::string_view request,
-                                               std::string_view error,
-                                               bool is_result_lost) = nullptr;
+                                               failure how) = nullptr;
   };
   std::map<type_hash, call> calls = {};
   // For each type of response: makes the entry of the same response with a lost result.

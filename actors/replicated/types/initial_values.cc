@@ -11,11 +11,6 @@ namespace {
 
 using codec::schema;
 
-// A time is described as a struct too, but only the field that has it has an initial value.
-bool is_plain_struct(const schema::type& t) {
-  return t.what == schema::kind::structure && t.detail.empty();
-}
-
 struct state_pair {
   // Names the fields of two versions of a struct that begin with different values.
   std::vector<std::string> differences(const schema::type& old_struct,
@@ -25,7 +20,7 @@ struct state_pair {
       const auto &a = old_struct.parts[i], &b = new_struct.parts[i];
       if (is_exempt(a) || is_exempt(b)) continue;
       const auto label = codec::label_of(new_struct, i);
-      if (is_plain_struct(before.types[a.type]) && is_plain_struct(now.types[b.type])) {
+      if (before.types[a.type].is_plain_struct() && now.types[b.type].is_plain_struct()) {
         for (const auto& inner : differences(before.types[a.type], now.types[b.type]))
           found.push_back(absl::Substitute("$0: $1", label, inner));
       } else if (!codec::conversion::has_same_initial_value(before, a, now, b)) {
@@ -41,14 +36,6 @@ struct state_pair {
   schema before, now;
 };
 
-// The state of a shard has a field for each type of entity, which is a map from keys to states.
-const schema::type* entity_in(const schema& shard, const std::string& name) {
-  const auto table = std::ranges::find(shard.root().parts, name, &schema::part::name);
-  if (table == shard.root().parts.end() || shard.types[table->type].parts.empty()) return nullptr;
-  const auto& key_and_state = shard.types[shard.types[table->type].parts[0].type].parts;
-  return key_and_state.size() == 2 ? &shard.types[key_and_state[1].type] : nullptr;
-}
-
 // `finding` has $0 for the type, and $1 for the field.
 std::vector<std::string> find_initial_values(const std::string& before,
                                              const actor_description& now, const char* finding) {
@@ -63,8 +50,9 @@ std::vector<std::string> find_initial_values(const std::string& before,
   };
   if (!now.is_shard) compare(now.types.state_name, both.before.root(), both.now.root());
   for (const auto& [name, versions] : now.types.entities) {
-    const auto *a = entity_in(both.before, name), *b = entity_in(both.now, name);
-    if (a != nullptr && b != nullptr && !now.workflows.contains(name)) compare(name, *a, *b);
+    const auto a = both.before.values_of_map(name), b = both.now.values_of_map(name);
+    if (a && b && !now.workflows.contains(name))
+      compare(name, both.before.types[*a], both.now.types[*b]);
   }
   return found;
 }
@@ -98,7 +86,7 @@ std::vector<std::string> computed_initial_values(const actor_description& progra
 }
 
 bool has_variable_initial_value(const schema& all, const schema::type& of) {
-  return is_plain_struct(of) && std::ranges::any_of(of.parts, [&](const schema::part& field) {
+  return of.is_plain_struct() && std::ranges::any_of(of.parts, [&](const schema::part& field) {
            return field.declared.has_variable_initial_value ||
                   has_variable_initial_value(all, all.types[field.type]);
          });

@@ -15,8 +15,8 @@ bool write_needs(const schema& all, const schema::part& field) {
   if (field.declared.is_removed || field.declared.is_optional ||
       t.what == schema::kind::container || all.is_optional(t))
     return false;
-  // A missing struct is like one without any field. A time is a struct with a `detail`.
-  if (t.what == schema::kind::structure && t.detail.empty())
+  // A missing struct is like one without any field.
+  if (t.is_plain_struct())
     return !t.allows_missing_fields &&
            std::ranges::any_of(t.parts, [&](const auto& p) { return write_needs(all, p); });
   return !field.initial.empty() && field.initial.find_first_not_of('\0') == std::string::npos;

@@ -99,6 +99,13 @@ uint64_t schema::shape() const {
   return hash_of(bare.bytes());
 }
 
+std::optional<uint32_t> schema::values_of_map(std::string_view field) const {
+  const auto map = std::ranges::find(root().parts, field, &part::name);
+  if (map == root().parts.end() || types[map->type].parts.empty()) return std::nullopt;
+  const auto& key_and_value = types[types[map->type].parts[0].type].parts;
+  return key_and_value.size() == 2 ? std::optional(key_and_value[1].type) : std::nullopt;
+}
+
 bool schema::is_optional(const type& t) const {
   if (t.what != kind::variant || t.parts.size() != 2) return false;
   const auto& first = types[t.parts[0].type];

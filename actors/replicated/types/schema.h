@@ -72,6 +72,8 @@ struct schema {
     bool allows_missing_fields = false;
     std::optional<std::set<int64_t>> unnamed_enumerators = {};
 
+    // A time is described as a struct too, but has a `detail`.
+    bool is_plain_struct() const { return what == kind::structure && detail.empty(); }
     friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }
   };
 
@@ -84,6 +86,9 @@ struct schema {
   schema of_type(uint32_t index) const;
   // The same for the last field, as of a wrapper around a message.
   schema of_last_field() const { return of_type(root().parts.back().type); }
+  // The index of the values' type, if the root has a map with this name. The state of a shard has
+  // one for each type of entity.
+  std::optional<uint32_t> values_of_map(std::string_view field) const;
   // A hash of the schema without names, ranks and initial values. Equal values of types with the
   // same shape have equal digests.
   uint64_t shape() const;

@@ -111,9 +111,6 @@ class command_format {
   virtual release_review review_release(const predecessor& /*before*/) const { return {}; }
   // The same about what is under way in a machine that has loaded the cluster's data.
   virtual release_review review_state(machine& /*loaded*/) const { return {}; }
-  // Asks a machine for the description of the program that has run on its state last. Empty: it
-  // is this one, or unknown.
-  virtual std::string description_in_snapshot(machine& /*loaded*/) const { return {}; }
 
   // -- for a format whose log has the outcomes of commands --
 

@@ -118,7 +118,7 @@ class program_fit_test : public outcomes_test {
     const auto next = machine_of_entities<E>();
     next->set_version(members_.version);
     EXPECT_EQ(next->restore(*follower_->begin_snapshot()), absl::OkStatus());
-    return conflicts_in_state(*next->format(), *next);
+    return review_of_loaded(*next->format(), *next).refusals;
   }
 };
 

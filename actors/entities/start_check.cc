@@ -37,11 +37,8 @@ std::optional<frames> ask_replicas(const group_host& host, const std::string& gr
 }
 
 absl::Status judge_answers(const actor_format& own, const frames& answers) {
-  const auto fit = own.assess_requirements(*answers.begin());
-  if (fit && !fit->obstacle.empty()) return absl::FailedPreconditionError(fit->obstacle);
-  const auto conflicts = conflicts_with(own, {*std::next(answers.begin()), /*is_running=*/true});
-  if (conflicts.empty()) return absl::OkStatus();
-  return absl::FailedPreconditionError(refusal_for(conflicts));
+  const auto why = objection_beside(own, *std::next(answers.begin()), *answers.begin());
+  return why.empty() ? absl::OkStatus() : absl::FailedPreconditionError(why);
 }
 
 std::vector<metrics> own_replicas(const group_host& host, const actor_description& shard) {

@@ -251,9 +251,7 @@ std::string library_machine::answer_own(const own_entry& entry) {
         pending_calls(codec::decode<wanted_calls>(entry.payload).value_or(wanted_calls())));
   if (entry.is<own_request::waiting_calls>())
     return result_with(agenda_.calls().backlogs(agenda_.now().value));
-  if (entry.is<own_request::description>())
-    return entry.payload == own_request::of_snapshot ? result_with(library_.predecessor)
-                                                     : program_.types.bytes();
+  if (entry.is<own_request::description>()) return program_.types.bytes();
   if (entry.is<own_request::last_decision>())
     return library_.agreed ? library_.agreed->command() : std::string(1, value_follows);
   if (entry.is<own_request::known_messages>()) {

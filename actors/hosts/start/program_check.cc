@@ -54,8 +54,7 @@ absl::Status check_backup(const std::string& file, machine& program, check_findi
     if (const auto loaded = load_backup(**backup, program, rules); !loaded.ok())
       return absl::FailedPreconditionError(loaded.message());
     if (const auto format = program.format()) {
-      found.add(format->review_release({format->description_in_snapshot(program)}));
-      found.add({conflicts_in_state(*format, program)});
+      found.add(review_of_loaded(*format, program));
       found.add(format->review_state(program));
     }
     return absl::OkStatus();
@@ -233,7 +232,7 @@ class running_cluster {
         continue;
       const auto replica = make();
       TROUPE_TRY(replay_member(data, *replica, config));
-      found.add({conflicts_in_state(*program.format(), *replica)});
+      found.add({review_of_loaded(*program.format(), *replica).refusals});
       found.add(program.format()->review_state(*replica));
       replayed[own->snapshot] = data.results;
     }

@@ -114,12 +114,7 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   if (!format) return j;
   j.query = format->requirements_query();
   j.objection = [format](const status& s, std::string_view answer) {
-    const auto& theirs = s.machine.description;
-    const auto fit = format->assess_requirements(answer);
-    if (!fit) return theirs.empty() ? "" : format->why_unreadable(theirs);
-    if (!fit->obstacle.empty()) return fit->obstacle;
-    const auto conflicts = conflicts_with(*format, {theirs, /*is_running=*/true});
-    return conflicts.empty() ? "" : refusal_for(conflicts);
+    return objection_beside(*format, s.machine.description, answer);
   };
   return j;
 }

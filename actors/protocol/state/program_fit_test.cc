@@ -20,9 +20,6 @@ class format_of_letters final : public command_format {
   std::string why_unreadable(std::string_view /*description*/) const override { return ""; }
   filter filter_for(const readers& /*members*/) const override { return nullptr; }
   std::string requirements_query() const override { return "requirements"; }
-  std::string description_in_snapshot(machine& loaded) const override {
-    return std::string(hooks_of(loaded).predecessor());
-  }
   release_review review_release(const predecessor& before) const override {
     return before.description == "x" ? release_review{{"a field is renamed"}} : release_review();
   }

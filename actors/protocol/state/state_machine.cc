@@ -399,7 +399,7 @@ void state_machine::check_program() {
   std::vector<std::string> conflicts;
   bool is_judged = true;
   if (hooks_.predecessor() != fitting_predecessor_) {
-    is_judged = guarded([&] { conflicts = conflicts_in_state(*format, *options_.hosted); });
+    is_judged = guarded([&] { conflicts = review_of_loaded(*format, *options_.hosted).refusals; });
     fitting_predecessor_.reset();
     if (conflicts.empty()) fitting_predecessor_ = hooks_.predecessor();
   }
@@ -428,10 +428,14 @@ caf::result<done> state_machine::on_visit(const visit& m) {
   return caf::delegated<done>{};
 }
 
-// After a restart, a visit does not see less than before it. One that is dropped gets `busy`.
+// After a restart, a reader sees no less than before it, and no state that is not judged yet.
+log_index state_machine::readable_from() const {
+  return std::max(options_.beginning.committed, judged_from_);
+}
+
+// A visit that is dropped gets `busy`.
 void state_machine::serve_visits() {
-  const bool replays =
-      state_ != state::missing && applied_ < std::max(options_.beginning.committed, judged_from_);
+  const bool replays = state_ != state::missing && applied_ < readable_from();
   if (visits_.empty() || replays) return;
   for (const auto& [m, to] : std::exchange(visits_, {})) {
     if (!usable() || applied_ < version_known_from()) continue;
@@ -444,8 +448,7 @@ void state_machine::serve_visits() {
 
 void state_machine::on_query(query& m) {
   if (state_ == state::missing || !queries_.has_space_for(m)) return refuse(m, raft_errc::busy);
-  // After a restart, a stale read does not see less than before it.
-  m.index = std::max({m.index, version_known_from(), options_.beginning.committed, judged_from_});
+  m.index = std::max({m.index, version_known_from(), readable_from()});
   queries_.add(std::move(m));
   watch_expiry();
   want_answers();
@@ -459,11 +462,8 @@ caf::result<outcome> state_machine::on_standing_query(standing_query& m) {
   return caf::delegated<outcome>{};
 }
 
-// After a restart, they do not see less than before it.
 void state_machine::serve_standing_queries() {
-  if (standing_.empty() ||
-      applied_ < std::max({version_known_from(), options_.beginning.committed, judged_from_}))
-    return;
+  if (standing_.empty() || applied_ < std::max(version_known_from(), readable_from())) return;
   const machine_activity::scope working(activity_, machine_work::read, applied_);
   std::erase_if(standing_, [this](const auto& waiting) {
     const auto& asked = waiting.second.first;

@@ -110,6 +110,7 @@ class state_machine {
   void check_program();
   void refuse_program(const std::string& why);
   caf::result<done> on_visit(const visit& m);
+  log_index readable_from() const;
   void serve_visits();
 
   // -- queries --

@@ -20,7 +20,8 @@ class wrapper_hooks {
   // Called before machine::set_time, with the leader of that batch, and whether it is a
   // core::outage_entry.
   virtual void set_leader(leader_id /*leader*/, bool /*follows_outage*/) {}
-  // As command_format::description_in_snapshot, but cheap enough to ask after each batch.
+  // The description of the program that has run on this state last. Empty: it is this one, or
+  // unknown. The node asks after each batch.
   virtual std::string_view predecessor() const { return {}; }
   // Whether timers, tasks or deliveries wait for `ctl release`. The node asks after each batch.
   virtual bool awaits_release() const { return false; }

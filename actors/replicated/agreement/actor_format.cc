@@ -71,12 +71,6 @@ command_format::release_review actor_format::review_release(const predecessor& b
   return review_of(program_, before);
 }
 
-std::string actor_format::description_in_snapshot(machine& loaded) const {
-  frames answer;
-  loaded.query(bytes_of({own_request::description{}, own_request::of_snapshot}), answer);
-  return answer.empty() ? "" : value_in_result<std::string>(*answer.begin()).value_or("");
-}
-
 std::string actor_format::name_of_type(uint32_t id) const {
   for (const auto& [entity, versions] : program_.types.entities)
     if (id_of_name(entity) == id) return "the migration of " + entity;

@@ -34,7 +34,6 @@ class actor_format : public command_format {
   std::string why_unfit_to_replace(std::string_view description) const override;
   std::string why_unfit_beside(std::string_view description) const override;
   release_review review_release(const predecessor& before) const override;
-  std::string description_in_snapshot(machine& loaded) const override;
 
   std::string name_of_type(uint32_t id) const override;
   std::string refused_query(const std::string& why) const override;

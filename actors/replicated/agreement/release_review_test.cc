@@ -4,6 +4,7 @@
 #include <google/protobuf/api.pb.h>
 #include <gtest/gtest.h>
 
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated_actor.h"
 
 namespace reviewing {
@@ -157,7 +158,7 @@ TEST(release_review_test, a_snapshot_has_the_names_of_the_program_that_has_made_
   const auto next = machine_of<shelf<forgetful>>();
   ASSERT_EQ(next->restore(*machine_of<first>()->begin_snapshot()), absl::OkStatus());
   const auto format = next->format();
-  EXPECT_THAT(format->review_release({format->description_in_snapshot(*next)}).refusals,
+  EXPECT_THAT(format->review_release({hooks_of(*next).predecessor()}).refusals,
               ElementsAre(HasSubstr("put: `amount` has the place of the field `count`")));
 }
 

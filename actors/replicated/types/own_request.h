@@ -19,11 +19,9 @@ namespace own_request {
 
 struct known_messages {};  // for a vector of type_hash
 struct description {};     // for the program_types
-// With this payload, it asks for library_state::predecessor.
-inline constexpr std::string_view of_snapshot = "snapshot";
-struct last_decision {};  // for the last command `decision`
-struct requirements {};   // for program_requirements
-struct outputs {          // for an output_batch
+struct last_decision {};   // for the last command `decision`
+struct requirements {};    // for program_requirements
+struct outputs {           // for an output_batch
   uint64_t after_id = 0;
 };
 struct pending_calls {};  // with a wanted_calls, for call_batches

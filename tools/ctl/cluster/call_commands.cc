@@ -12,7 +12,8 @@
 namespace troupe::tools {
 namespace {
 
-// Any other machine would take the library's entries for commands of its own.
+// Each command begins with this, since any other machine would take the library's entries for
+// commands of its own.
 absl::StatusOr<program_types> types_of_actor(session& s) {
   const auto leader = ask_until(
       s, [&] { return status_of_leader(s); }, [](const auto& found) { return found.has_value(); });
@@ -26,7 +27,6 @@ absl::StatusOr<program_types> types_of_actor(session& s) {
 
 template <class Result>
 absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
-  TROUPE_TRY(types_of_actor(s).status());
   const auto answer = ask_for_outcome(s, read{{}, only(query)});
   if (answer && answer->code == raft_errc::not_allowed)
     return absl::PermissionDeniedError("only an operator's certificate may do that");
@@ -40,7 +40,6 @@ absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
 command_result write_to_actor(session& s, const own_entry& request, const char* listing,
                               const char* if_unknown,
                               const std::function<command_result(uint64_t)>& on_count) {
-  TROUPE_TRY(types_of_actor(s).status());
   const auto answer = ask_for_outcome(s, propose{{}, only(request)});
   if (!answer || answer->code == raft_errc::outcome_unknown)
     return say(unknown,
@@ -56,6 +55,7 @@ command_result write_to_actor(session& s, const own_entry& request, const char* 
 }
 
 command_result list_calls(session& s) {
+  TROUPE_TRY(types_of_actor(s).status());
   TROUPE_TRY_LET(const auto all, read_from_actor<call_backlogs>(s, {own_request::waiting_calls{}}));
   auto targets = nlohmann::json::array();
   std::string text = all.empty() ? "no call waits\n" : "";
@@ -70,19 +70,26 @@ command_result list_calls(session& s) {
   return print_result(s.chosen, {{"targets", targets}}, text);
 }
 
-// The target of a replicated actor may not exist, so the caller gives up on its calls by itself.
 command_result fail_calls(session& s, const std::string& target) {
+  TROUPE_TRY_LET(const auto types, types_of_actor(s));
   TROUPE_TRY_LET(auto waiting, read_from_actor<call_backlogs>(s, {own_request::waiting_calls{}}));
   if (!waiting.contains(target))
     return say(refused, absl::StrCat("no call waits for ", absl::CHexEscape(target)));
-  TROUPE_TRY_LET(const auto types, types_of_actor(s));
-  if (!types.entities.empty()) return fail_calls_of_shard(s, target, waiting[target].calls);
-  const auto report = [&](uint64_t failed) {
-    return print_result(
-        s.chosen, {{"target", target}, {"failed", failed}},
-        absl::StrCat(failed, failed == 1 ? " call has" : " calls have", " failed\n"));
+  const auto text_of = [](uint64_t failed) {
+    return absl::StrCat(failed, failed == 1 ? " call has" : " calls have", " failed");
   };
-  return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, report);
+  const auto report = [&](uint64_t failed) {
+    return print_result(s.chosen, {{"target", target}, {"failed", failed}}, text_of(failed) + "\n");
+  };
+  // The target of a replicated actor may not exist, so the caller gives up on its calls by itself.
+  if (types.entities.empty())
+    return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, report);
+  uint64_t failed = 0;
+  const auto end = fail_calls_of_shard(s, target, waiting[target].calls, failed);
+  if (end.ok()) return report(failed);
+  return say(refused,
+             absl::StrCat(text_of(failed), ", and the others still wait: ", end.message(),
+                          ". Only a target that serves can tell which calls it has handled"));
 }
 
 absl::StatusOr<action> parse_fail_calls(words args) {
@@ -99,6 +106,7 @@ struct failure_list {
 
 // A leader before 0.7.0 does not know the second query, and sets no call aside.
 absl::StatusOr<failure_list> read_failures(session& s) {
+  TROUPE_TRY(types_of_actor(s).status());
   TROUPE_TRY_LET(const auto events, read_from_actor<entity_failures>(s, {own_request::failures{}}));
   auto calls = read_from_actor<entity_failures>(
       s, {entity_detail::for_shard(entity_detail::shard_request::set_aside_calls)});
@@ -139,6 +147,7 @@ command_result end_failures(session& s, const own_entry& request, const char* fi
 }
 
 command_result retry_failures(session& s) {
+  TROUPE_TRY(types_of_actor(s).status());
   return end_failures(s, {entity_detail::for_shard(entity_detail::shard_request::retry_failures)},
                       "retried", " due again; `failures` shows those that still fail\n");
 }

@@ -89,7 +89,9 @@ std::span<const command> offline_commands();
 
 // Commands of those groups that have a file of their own.
 exit_code watch(session& s);
-command_result fail_calls_of_shard(session& s, const std::string& target, uint64_t waiting);
+// Ends the oldest `count` calls. Adds to `failed`, also if it ends with an error.
+absl::Status fail_calls_of_shard(session& s, const std::string& target, uint64_t count,
+                                 uint64_t& failed);
 absl::StatusOr<action> parse_import(words args);
 command_result trace_requests(words args, const choices& chosen);
 

@@ -6,7 +6,6 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "actors/entities/program/keys.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/replicated/effects/call_table.h"
@@ -31,9 +30,10 @@ std::optional<entity_detail::calls_to_refuse> oldest_calls_to(session& s, const 
   return entity_detail::calls_to_refuse::of(found->of_target[target]);
 }
 
-// Adds to `failed`, also if it ends with an error.
-absl::Status refuse_oldest(session& s, const std::string& target, uint64_t count,
-                           uint64_t& failed) {
+}  // namespace
+
+absl::Status fail_calls_of_shard(session& s, const std::string& target, uint64_t count,
+                                 uint64_t& failed) {
   using entity_detail::shard_request;
   TROUPE_TRY_LET(auto shards, shard_set::of(s));
   size_t shard = 0;
@@ -62,19 +62,6 @@ absl::Status refuse_oldest(session& s, const std::string& target, uint64_t count
     count -= settled;
   }
   return absl::OkStatus();
-}
-
-}  // namespace
-
-command_result fail_calls_of_shard(session& s, const std::string& target, uint64_t waiting) {
-  uint64_t failed = 0;
-  const auto end = refuse_oldest(s, target, waiting, failed);
-  const auto text = absl::StrCat(failed, failed == 1 ? " call has" : " calls have", " failed");
-  if (end.ok())
-    return print_result(s.chosen, {{"target", target}, {"failed", failed}}, text + "\n");
-  return say(refused,
-             absl::StrCat(text, ", and the others still wait: ", end.message(),
-                          ". Only a target that serves can tell which calls it has handled"));
 }
 
 }  // namespace troupe::tools

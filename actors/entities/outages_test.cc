@@ -11,13 +11,11 @@
 #include <gtest/gtest.h>
 
 #include "actors/entities/outcomes_fixture.h"
-#include "actors/protocol/handle/raft_fixture.h"
+#include "actors/protocol/handle/small_disk_fixture.h"
 #include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/workflow.h"
 #include "proto/cluster_version.h"
 #include "proto/ids.h"
-#include "storage/durable/durable_storage.h"
-#include "storage/env/memory_env.h"
 
 namespace samples {
 
@@ -234,21 +232,12 @@ TEST_P(restarted_shard_test, many_outages_of_less_than_an_interval_use_up_no_win
   }
 }
 
-// A base class, so that the files outlive the node.
-struct with_small_disk {
-  storage::memory_env files;
-};
-class full_shard_test : public with_small_disk, public virtual_raft_test {};
+using full_shard_test = small_disk_test;
 
 TEST_F(full_shard_test, a_shard_on_a_full_disk_keeps_its_keys_and_answers_reads) {
   auto o = options_of(node_id(1), network_);
   o.machine = machine_of_entities<counter>();
-  o.genesis = members_of({1});
-  storage::durable_options disk{.dir = "/data", .node = o.id, .incarnation = 1};
-  disk.log.segments.size = MiB(1);
-  o.storage = storage::durable_storage::open(files, disk).value();
-  raft& node = nodes_.emplace_back(start_node(system_, std::move(o)).value());
-  ASSERT_TRUE(run_until([&] { return node.is_leader(); }));
+  raft& node = start_on_small_disk(std::move(o));
   const auto total_in = [](const auto& reply) { return value_in_result<int64_t>(reply.result); };
   ASSERT_EQ(total_in(got(node.write(keyed_addition()))), 1);
 

@@ -1,16 +1,10 @@
 // What only programs read on a node's board.
-#include "actors/protocol/handle/raft_fixture.h"
-#include "storage/durable/durable_storage.h"
-#include "storage/env/memory_env.h"
+#include "actors/protocol/handle/small_disk_fixture.h"
 
 namespace troupe {
 namespace {
 
-// A base class, so that the files outlive the nodes.
-struct with_files {
-  storage::memory_env files;
-};
-class raft_board_test : public with_files, public virtual_raft_test {};
+using raft_board_test = small_disk_test;
 
 TEST_F(raft_board_test, the_measurements_follow_writes_checks_and_the_use_of_leases) {
   start_led(2, members_of({1, 2}));
@@ -31,13 +25,7 @@ TEST_F(raft_board_test, the_measurements_follow_writes_checks_and_the_use_of_lea
 }
 
 TEST_F(raft_board_test, a_full_disk_shows_until_there_is_space) {
-  auto o = options_of(node_id(1), network_);
-  o.genesis = members_of({1});
-  storage::durable_options disk{.dir = "/data", .node = o.id, .incarnation = 1};
-  disk.log.segments.size = MiB(1);
-  o.storage = storage::durable_storage::open(files, disk).value();
-  raft& node = nodes_.emplace_back(start_node(system_, std::move(o)).value());
-  ASSERT_TRUE(run_until([&] { return node.is_leader(); }));
+  raft& node = start_on_small_disk(options_of(node_id(1), network_));
   const auto board = node.board();
   const auto& measured = board->measured();
   EXPECT_FALSE(board->disk_full());

@@ -148,7 +148,9 @@ class LifecycleTest(unittest.TestCase):
         for host in older, younger:
             older.kill()
             host.start().await_readyz('ctl init')
-            ctl.do(host, 'init')
+            # A second `init` is refused, also if ctl has given up waiting for the first.
+            code, _, said = ctl.run(host.raft_port, 'init', timeout=20)
+            self.assertIn(code, (ctl.DONE, ctl.UNKNOWN), said)
             host.await_readyz()
         older.start().await_readyz()
         younger.await_readyz('leads to an older cluster')

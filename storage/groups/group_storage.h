@@ -69,9 +69,10 @@ class group_storage {
   // Moves the journal's content to the groups' files, while commits and writers go on. A full disk
   // is no error, but shows in used(). An error is final for the host.
   virtual absl::Status checkpoint() = 0;
-  // Makes a checkpoint, and overwrites all records that were written before the call. Commits and
-  // writers go on. kResourceExhausted on a full disk; any other error is final for the host.
-  virtual absl::Status wipe_journal() { return absl::OkStatus(); }
+  // Overwrites the journal's old records, a piece with each call, after a checkpoint in the first.
+  // True: it has no record from before the first call, and the next call begins again.
+  // kResourceExhausted on a full disk; any other error is final for the host.
+  virtual absl::StatusOr<bool> wipe_journal() { return true; }
 
   using usage = group_usage;
   // Never waits for the disk.

@@ -35,6 +35,7 @@ enum class cluster_version : uint16_t {
   call_outcomes = 7,   // notifications; an actor's fail-calls looks like no refusal
   initial_states = 7,  // a decision has the description of the leader's program
   served_time = 7,     // windows and retentions leave out the time of an outage
+  held_imports = 7,    // an import holds the timers and tasks, as a restore does
 
   newest = 7,  // of this release
 };

@@ -42,7 +42,7 @@ template <class T>
 using replicated = typename typed_state<T>::handle;
 
 struct client_options {
-  tls_files tls = {};                                   // all empty: no TLS
+  tls_files tls = {};                                   // the secret of the hosts, or certificates
   duration connect_timeout = std::chrono::seconds(10);  // for the first answer of a leader
   duration request_timeout = default_request_timeout;
   std::string group = {};  // its name, if the addresses are those of hosts of groups

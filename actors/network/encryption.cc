@@ -20,9 +20,16 @@ std::string security::name_at(const std::string& address) const {
   return name.empty() && at ? at->host : name;
 }
 
+std::vector<security> security::ways_to_connect() const {
+  std::vector<security> ways(std::max<size_t>(1, tls ? tls->secret_count() : 0), *this);
+  for (size_t i = 0; i < ways.size(); ++i) ways[i].offered_secret = i;
+  if (tls && insecure) ways.emplace_back();
+  return ways;
+}
+
 encryption encryption::to(const std::string& address, const security& how) {
   encryption e;
-  if (how.tls) e.session_ = how.tls->connect(how.name_at(address));
+  if (how.tls) e.session_ = how.tls->connect(how.name_at(address), how.offered_secret);
   return e;
 }
 

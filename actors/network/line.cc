@@ -47,10 +47,11 @@ std::string line::peer_name() const {
 }
 
 std::shared_ptr<const network_identity> line::identity(const route& by) const {
+  const auto ways = options_.security.ways_to_connect();
   return std::make_shared<network_identity>(
       network_identity{.self = options_.self,
                        .server = options_.owner,
-                       .security = by.try_plain ? security() : options_.security,
+                       .security = ways[by.way % ways.size()],
                        .timeout = connection_timeout(options_.timing),
                        .is_client = options_.is_client,
                        .address = options_.own_address,
@@ -78,7 +79,7 @@ void line::follow_hint() {
     by_hint_.backoff.reset();
     return try_later(by_hint_);
   }
-  hint_ = known[hints_tried_++ % known.size()];
+  if (by_hint_.way == 0) hint_ = known[hints_tried_++ % known.size()];
   const auto port = parse_endpoint(options_.address).value_or(endpoint()).port;
   dial(by_hint_, {hint_.ip, port}, hint_timeout);
 }
@@ -123,10 +124,8 @@ std::string line::objection_to(const route& by, const greeting& g) const {
 
 void line::on_greeting(route& by, const greeting& g) {
   by.is_trying = false;
-  if (!g.server) {
-    by.try_plain = options_.security.insecure && !by.try_plain;
-    return retry(by, g.why);
-  }
+  if (!g.server) return try_next_way(by, g.why);
+  by.way = 0;
   if (const auto why = objection_to(by, g); !why.empty()) return retry(by, why);
   if (!remote_) return use(by, g);
   if (&by == &by_hint_ || g.process == hint_.process) return by.close();
@@ -183,7 +182,16 @@ void line::report(const std::string& why) {
   if (options_.on_attempt) options_.on_attempt(why);
 }
 
+// A peer that lacks one secret may have the next, so that is no reason to back off.
+void line::try_next_way(route& by, const std::string& why) {
+  if (by.way == 0) by.first_failure = why;
+  if (++by.way >= options_.security.ways_to_connect().size()) return retry(by, by.first_failure);
+  by.close();
+  by.next_attempt.set(self_, self_->clock().now());
+}
+
 void line::retry(route& by, const std::string& why) {
+  by.way = 0;
   by.is_trying = false;
   by.close();
   if (&by == &by_name_ && !remote_) report(why);

@@ -88,7 +88,8 @@ class line {
     core::backoff backoff;
     alarm next_attempt = {};
     bool is_trying = false;
-    bool try_plain = false;  // without TLS, for a peer that has none yet
+    size_t way = 0;                  // an index of security::ways_to_connect
+    std::string first_failure = {};  // of the way 0, while the others are tried
     caf::actor channel = nullptr;
   };
 
@@ -105,6 +106,7 @@ class line {
   std::string peer_name() const;
   bool is_logged() const { return urgent_ && !peer_name().empty(); }
   void report(const std::string& why);
+  void try_next_way(route& by, const std::string& why);
   void retry(route& by, const std::string& why);
   void try_later(route& by);
 

@@ -149,6 +149,8 @@ tls_expiry tls_settings::expiry() {
   return {earliest_expiry(own_chain(context.get())), earliest_expiry(trusted_cas(context.get()))};
 }
 
+size_t tls_settings::secret_count() { return 0; }
+
 std::unique_ptr<tls_session> tls_settings::connect(const std::string& expected, size_t secret) {
   std::unique_ptr<tls_session> session(new tls_session(shared_from_this()));
   session->start_client(expected, secret);

@@ -36,6 +36,8 @@ class retired_files {
   void add_link(env& files, const std::string& path, std::weak_ptr<const void> readers = {});
   // True when nothing is left to free.
   bool empty() const { return files_.empty() && links_.empty(); }
+  // True while a link still has its name.
+  bool has_links() const { return !links_.empty(); }
   // Frees a piece of a file that nobody reads; false when all remaining files are being read.
   bool free_some();
   // Frees all files that nobody reads, in one go: for a full disk.

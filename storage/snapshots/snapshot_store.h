@@ -114,7 +114,7 @@ class snapshot_store {
 
   // The last saved note; an empty one if that is missing or corrupt.
   erasure_note erasure() const;
-  // Makes the note durable, and before that the removal of links.
+  // Needs no sync: after a crash, erasure() may be an earlier note.
   absl::Status save_erasure(const erasure_note& note);
 
   // As env::map, for actors/protocol/recorder.

@@ -456,6 +456,7 @@ log_store_actor::behavior_type log_store::behavior() {
       [this](const repair_log& m) { return on_repair(m); },
       [this](const find_batches& m) { return on_find(m); },
       [this](const purge_log& m) { return on_purge(m); },
+      [](const wipe_log&) { return done{}; },
       [this](const reset_log& m) { return on_reset(m); },
       [this](const refuse_directory& m) { return on_refuse(m); },
       [this](const note_committed& m) { on_note(m); },

@@ -46,8 +46,8 @@ using log_store_actor = caf::typed_actor<
     replies_to<append_and_reply>::with<core::append_reply>, replies_to<read_log>::with<log_slice>,
     replies_to<repair_log>::with<repaired>, replies_to<find_batches>::with<log_slice>,
     replies_to<purge_log>::with<log_state>, replies_to<reset_log>::with<log_state>,
-    replies_to<refuse_directory>::with<done>, reacts_to<note_committed>, reacts_to<watch_news>,
-    reacts_to<sync_now>, reacts_to<tick>>;
+    replies_to<wipe_log>::with<done>, replies_to<refuse_directory>::with<done>,
+    reacts_to<note_committed>, reacts_to<watch_news>, reacts_to<sync_now>, reacts_to<tick>>;
 
 // The only writer of snapshots on its node: those of its own machine, and those that another node
 // sends.

@@ -168,8 +168,9 @@ struct sync_now {};
 // Removes all entries up to `upto`, which a snapshot covers. log_state answers.
 struct purge_log {
   log_index upto;
-  bool erases = false;  // the answer waits until no file has their bytes
 };
+// `done` answers when no file has the entries that were purged before.
+struct wipe_log {};
 // Starts the log again behind this snapshot, the newest one, unless the log has the snapshot's last
 // entry. Fenced like append. log_state answers.
 struct reset_log {

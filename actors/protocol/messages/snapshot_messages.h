@@ -62,8 +62,7 @@ struct quarantine {
   log_id snapshot;
   absl::Status loss;  // as its reader returned it
 };
-// The sink removes what is left of snapshots before `note.upto`, and saves the note. `done`
-// answers.
+// The sink saves the note when no file of an older snapshot is left. Then `done` answers.
 struct note_erasure {
   storage::erasure_note note;
 };
@@ -98,6 +97,8 @@ struct made_snapshot {
 // none either. Neither is needed if the state has not changed after the entry `clean_up_to`.
 struct make_clean_snapshot {
   log_index clean_up_to;
+  // The snapshot begins this long after the last change, so that subscribers can read that first.
+  duration delay{0};
 };
 struct made_clean_snapshot {
   log_index last;         // of the newest snapshot

@@ -79,7 +79,7 @@ using message_types = compat::type_list<
     entity_detail::attempt_event, entity_detail::drain_tasks,
     // erasure
     struct make_clean_snapshot, struct made_clean_snapshot, struct note_erasure,
-    struct wipe_journal>;
+    struct wipe_log, struct wipe_journal>;
 // clang-format on
 
 }  // namespace troupe

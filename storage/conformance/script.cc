@@ -16,6 +16,7 @@ script::script(const script& from, opener open, crash_oracle& oracle)
       oracle_(oracle),
       random_(from.random_),
       truncations_(from.truncations_),
+      removes_purged_(from.removes_purged_),
       term_(from.term_),
       writes_(from.writes_),
       doing_(from.doing_) {}
@@ -41,6 +42,7 @@ absl::Status script::run_until_written(int writes) {
 }
 
 absl::Status script::step() {
+  if (removes_purged_ && random_.below(4) == 0) return remove_purged();
   const uint64_t dice = random_.below(100);
   if (dice < 42) return append();
   if (dice < 60) return sync();
@@ -97,6 +99,12 @@ absl::Status script::purge() {
   const log_index last(start + random_.below(length + 2));
   oracle_.will_purge(last);
   return storage_->purge(last);
+}
+
+// One call of a series, so that other steps come in between.
+absl::Status script::remove_purged() {
+  doing_ = "remove_purged";
+  return storage_->remove_purged().status();
 }
 
 absl::Status script::save_vote() {

@@ -38,6 +38,9 @@ class script {
   // A copy at the position of `from`, even during a call, but with no storage open.
   script(const script& from, opener open, crash_oracle& oracle);
 
+  // From now on some steps call log_storage::remove_purged.
+  void remove_purged_too() { removes_purged_ = true; }
+
   // Starts the process, or restarts it.
   absl::Status open();
   void close() { storage_.reset(); }
@@ -54,6 +57,7 @@ class script {
   absl::Status sync();
   absl::Status truncate();
   absl::Status purge();
+  absl::Status remove_purged();
   absl::Status save_vote();
   absl::Status reset();
   absl::Status read();
@@ -63,6 +67,7 @@ class script {
   crash_oracle& oracle_;
   numbers random_;
   const truncation truncations_;
+  bool removes_purged_ = false;
   uint64_t term_ = 1;
   int writes_ = 0;  // appends and votes so far
   std::string_view doing_;

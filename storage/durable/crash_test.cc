@@ -72,6 +72,7 @@ calls_made cut_everywhere(const cutting& s) {
   machine.files().set_fault([&](std::string_view call, const std::string& path) {
     cut_here();
     if (call == "write" && path.ends_with(spare_suffix)) ++calls["reuse"];
+    if (call == "rename" && path.ends_with(trimmed_name)) ++calls["trim"];
     ++calls[std::string(machine.doing()) + " " + std::string(call)];
     return absl::OkStatus();
   });
@@ -101,6 +102,16 @@ TEST(crash_test, five_hundred_writes_survive_a_power_cut_at_every_call) {
   EXPECT_GT(calls["reset remove"], 5u) << "a snapshot takes their place";
   EXPECT_GT(calls["save_vote sync"], 50u);
   EXPECT_GT(calls["open create_dirs"], 5u);
+}
+
+TEST(crash_test, no_power_cut_during_the_removal_of_purged_entries_loses_another_one) {
+  auto calls = cut_everywhere({501, seeds_to_run(32), [](scripted& machine) {
+                                 machine.remove_purged_too();
+                                 return machine.run_until_written(250);
+                               }});
+  if (calls.empty()) return;  // another script is replayed
+  EXPECT_GT(calls["trim"], 5u) << "a copy replaces the oldest segment";
+  EXPECT_GT(calls["remove_purged allocate"], 5u) << "the newest segment is sealed early";
 }
 
 }  // namespace

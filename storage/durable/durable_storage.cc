@@ -230,6 +230,15 @@ absl::Status durable_storage::purge(log_index last) {
   return outcome_of(log_->purge(last));
 }
 
+absl::StatusOr<bool> durable_storage::remove_purged() {
+  TROUPE_TRY(failure_);
+  const auto progress = log_->remove_purged();
+  TROUPE_TRY(outcome_of(progress.status()));
+  if (*progress == segmented_log::removal::lacks_space)
+    return absl::ResourceExhaustedError(dir_ + ": the disk has no space to rewrite a segment");
+  return *progress == segmented_log::removal::done;
+}
+
 absl::Status durable_storage::reset(const log_tail& to) {
   TROUPE_TRY(failure_);
   TROUPE_TRY(outcome_of(vote_->forget_note()));

@@ -76,6 +76,8 @@ class durable_storage final : public log_storage {
   log_index purge_within(byte_count most, log_index last) const override {
     return log_->purge_within(most, last);
   }
+  // Files that are quarantined stay until lost() is empty.
+  absl::StatusOr<bool> remove_purged() override;
   absl::Status reset(const log_tail& to) override;
 
   absl::Status note_committed(log_index last) override;

@@ -46,6 +46,7 @@ class rehearsal {
 
   explicit rehearsal(uint64_t script) {
     scripted machine(script);
+    if (script == scripts) machine.remove_purged_too();
     ask_at_each_call(machine.files(), [&](const std::string& call, const std::string& path) {
       // Opening starts with this call.
       if (call == "create_dirs" && path == scripted::options().dir)
@@ -167,6 +168,7 @@ TEST(fault_test, a_disk_that_is_full_at_any_size_loses_nothing) {
   for (uint64_t size = 512; was_full && !testing::Test::HasFailure(); size += 512, ++sizes) {
     SCOPED_TRACE("a disk of " + std::to_string(size) + " bytes");
     scripted machine(1 + sizes % scripts);
+    if (sizes % scripts == 0) machine.remove_purged_too();
     machine.files().set_capacity(size);
     absl::Status stopped = machine.open();
     if (stopped.ok()) stopped = machine.run(300);

@@ -28,6 +28,7 @@ class scripted {
   static durable_options options();
 
   // As in script.
+  void remove_purged_too() { calls_.remove_purged_too(); }
   absl::Status open() { return calls_.open(); }
   absl::Status run(int steps) { return calls_.run(steps); }
   absl::Status run_until_written(int writes) { return calls_.run_until_written(writes); }

@@ -72,6 +72,14 @@ absl::StatusOr<std::unique_ptr<segment>> segment::reuse(env& files, const std::s
   return made;
 }
 
+absl::StatusOr<std::unique_ptr<segment>> segment::create_copy(env& files, const std::string& path,
+                                                              const segment_header& header,
+                                                              const segment_options& options) {
+  TROUPE_TRY_LET(auto file, files.open(path, open_mode::create));
+  TROUPE_TRY(file->write(0, encode_header(header)));
+  return std::unique_ptr<segment>(new segment(std::move(file), header, options));
+}
+
 absl::StatusOr<std::unique_ptr<segment>> segment::recover(
     std::unique_ptr<file> from, const segment_header& header, const segment_options& options,
     bool newest, const noted_end& noted, std::string& memory,
@@ -241,6 +249,13 @@ absl::Status segment::seal() {
   TROUPE_TRY(file_->sync());
   dirty_ = false;
   return absl::OkStatus();
+}
+
+absl::Status segment::replace(env& files, const std::string& dir) {
+  const std::string name = segment_path(dir, header_.sequence);
+  TROUPE_TRY(files.rename(path(), name));
+  TROUPE_TRY_LET(file_, files.open(name, open_mode::existing));
+  return files.sync_dir(dir);
 }
 
 // -- reading --------------------------------------------------------------------------------------

@@ -49,6 +49,10 @@ class segment {
                                                         segment_header header,
                                                         const segment_options& options,
                                                         const std::string& spare);
+  // Makes a new file at `path`, which is no part of the log before replace(). Nothing is durable.
+  static absl::StatusOr<std::unique_ptr<segment>> create_copy(env& files, const std::string& path,
+                                                              const segment_header& header,
+                                                              const segment_options& options);
   // Opens an existing file. Verifies each batch and gives it to `visit`. In the newest segment,
   // cuts off a torn tail and makes everything that remains durable. Reads the file into `memory`,
   // which the next segment can use again. Errors as of scan_segment.
@@ -85,6 +89,8 @@ class segment {
   // Releases the space that was zeroed and allocated ahead, and makes everything durable. The last
   // write.
   absl::Status seal();
+  // Gives a sealed copy the name of the segment with its sequence. Durable when it returns.
+  absl::Status replace(env& files, const std::string& dir);
 
   // Reading. kDataLoss, with path and offset, when the bytes are not those that were written.
   // Precondition: the entry is in this segment.
@@ -117,7 +123,7 @@ class segment {
   absl::Status zero_ahead(uint64_t written);
   absl::Status leave_mark();
 
-  const std::unique_ptr<file> file_;
+  std::unique_ptr<file> file_;
   const segment_header header_;
   const segment_options options_;
   sparse_index places_;

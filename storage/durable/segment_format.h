@@ -68,6 +68,8 @@ std::optional<mark> find_mark(const segment_header& segment, const file_content&
 
 // The file that reserves space for the next segment: empty, but with a segment's space allocated.
 inline constexpr std::string_view reserve_name = "reserve";
+// The copy of the oldest segment without its purged entries, until it replaces that segment.
+inline constexpr std::string_view trimmed_name = "trimmed.new";
 // Follows the name of a purged segment that is kept for reuse.
 inline constexpr std::string_view spare_suffix = ".spare";
 

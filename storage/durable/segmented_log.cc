@@ -55,6 +55,7 @@ absl::StatusOr<std::unique_ptr<segmented_log>> segmented_log::open(env& files,
   log->tail_ = log->newest().tail();
   if (!options.reserve) TROUPE_TRY(remove_if_there(files, dir + "/" + std::string(reserve_name)));
   TROUPE_TRY(log->spares_.remove_all());
+  TROUPE_TRY(remove_if_there(files, log->trimmed_path()));
   TROUPE_TRY(log->make_room());
   TROUPE_EVENT(info) << "recovered " << batches << " batches in " << log->segments_.size()
                      << " segments from " << dir << ": entries after " << log->purged_.last.index
@@ -181,6 +182,7 @@ absl::Status segmented_log::truncate_after(log_index last) {
   if (last == tail_.last.index) return absl::OkStatus();
   TROUPE_EVENT(info) << "truncating the log " << dir_ << " from " << tail_.last << " to " << last;
   recent_.clear();
+  trimmed_.reset();
   // Removing the newest first leaves no hole, whenever a crash comes.
   while (newest().first() > last.next()) {
     const std::string path = newest().path();
@@ -225,11 +227,16 @@ absl::Status segmented_log::purge(log_index last) {
   runs_.purge(purged_.last.index);
   while (!memberships_.empty() && memberships_.front()->last_index() <= purged_.last.index)
     memberships_.pop_front();
+  return remove_purged_segments(/*may_reuse=*/options_.reserve);
+}
+
+absl::Status segmented_log::remove_purged_segments(bool may_reuse) {
   while (segments_.size() > 1 && segments_[1]->first() <= purged_.last.index.next()) {
     const std::string path = segments_.front()->path();
     segments_.pop_front();
+    trimmed_.reset();
     TROUPE_EVENT(debug) << "removing purged segment " << path;
-    TROUPE_TRY(remove_in_order(path, /*may_reuse=*/options_.reserve));
+    TROUPE_TRY(remove_in_order(path, may_reuse));
   }
   return absl::OkStatus();
 }
@@ -244,7 +251,58 @@ log_index segmented_log::purge_within(byte_count most, log_index last) const {
   return last;
 }
 
+// A call that changes the oldest segment drops the copy, so this begins again.
+absl::StatusOr<segmented_log::removal> segmented_log::remove_purged() {
+  if (!trimmed_) {
+    TROUPE_TRY(remove_if_there(files_, trimmed_path()));
+    TROUPE_TRY(spares_.remove_all());
+    // Sealing cuts off the old bytes of a reused file. Without a batch, it was cut already.
+    const bool has_batches = newest().first() <= tail_.last.index;
+    if (has_batches && (newest().header().is_reused || newest().first() <= purged_.last.index)) {
+      if (!has_room()) return removal::lacks_space;
+      TROUPE_TRY(roll());
+    }
+    TROUPE_TRY(remove_purged_segments(/*may_reuse=*/false));
+    // The copy does not continue an earlier segment that a power cut would bring back.
+    TROUPE_TRY(sync_removals());
+    TROUPE_TRY(make_room());
+    if (oldest().first() > purged_.last.index) return removal::done;
+    if (!has_room() || free_space() < oldest().end()) return removal::lacks_space;
+  }
+  const auto copied = copy_to_trimmed();
+  if (absl::IsResourceExhausted(copied)) {
+    trimmed_.reset();
+    TROUPE_TRY(remove_if_there(files_, trimmed_path()));
+    return removal::lacks_space;
+  }
+  TROUPE_TRY(copied);
+  if (trimmed_->tail() != oldest().tail()) return removal::under_way;
+  TROUPE_TRY(trimmed_->replace(files_, dir_));
+  segments_.front() = std::move(trimmed_);
+  return removal::done;
+}
+
+// Copies the next piece, and seals the copy after the last.
+absl::Status segmented_log::copy_to_trimmed() {
+  const byte_count size = options_.segments.size;
+  if (!trimmed_) {
+    auto header = oldest().header();
+    header.previous = purged_;
+    header.is_reused = false;
+    TROUPE_TRY_LET(trimmed_,
+                   segment::create_copy(files_, trimmed_path(), header, {size, byte_count(0)}));
+  }
+  const auto piece = std::min(byte_count(size.value / 4), MiB(1));
+  std::vector<batch_ptr> batches;
+  TROUPE_TRY(oldest().read(trimmed_->tail().last.index.next(), oldest().tail().last.index.next(),
+                           piece, &batches));
+  TROUPE_TRY(trimmed_->append(batches));
+  TROUPE_TRY(trimmed_->sync());
+  return trimmed_->tail() == oldest().tail() ? trimmed_->seal() : absl::OkStatus();
+}
+
 absl::Status segmented_log::reset(const log_tail& to) {
+  trimmed_.reset();
   TROUPE_EVENT(info) << "the log " << dir_ << " restarts after " << to.last;
   // On a full disk the new segment needs the space of what the snapshot replaces.
   if (options_.reserve && !reserved_) {

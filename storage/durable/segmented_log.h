@@ -77,6 +77,9 @@ class segmented_log {
   absl::Status purge(log_index last);
   // As in log_storage; at least one segment.
   log_index purge_within(byte_count most, log_index last) const;
+  enum class removal : uint8_t { done, under_way, lacks_space };
+  // As log_storage::remove_purged. Replaces the oldest segment with a copy of what is not purged.
+  absl::StatusOr<removal> remove_purged();
   // As log_storage::reset.
   absl::Status reset(const log_tail& to);
   // As in log_storage. With a reserve, true while the space for the next segment is allocated.
@@ -100,17 +103,22 @@ class segmented_log {
   absl::Status roll();
   absl::StatusOr<std::unique_ptr<segment>> make_segment(const segment_header& header);
   absl::Status add_segment(const log_tail& previous, bool starts_log);
+  absl::Status remove_purged_segments(bool may_reuse);
+  absl::Status copy_to_trimmed();
   absl::Status sync_removals();
   // Makes the previous removal durable, then removes another file.
   absl::Status remove_in_order(const std::string& path, bool may_reuse = false);
 
+  segment& oldest() { return *segments_.front(); }
   segment& newest() { return *segments_.back(); }
+  std::string trimmed_path() const { return dir_ + "/" + std::string(trimmed_name); }
 
   env& files_;
   const std::string dir_;
   const identity owner_;
   const log_options options_;
   std::deque<std::unique_ptr<segment>> segments_;  // oldest first, never empty
+  std::unique_ptr<segment> trimmed_;  // is being copied from the oldest, which is sealed
   spare_segments spares_{files_, dir_, options_.segments.size.value};
   leader_runs runs_;
   std::deque<batch_ptr> memberships_;

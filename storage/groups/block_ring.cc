@@ -9,6 +9,12 @@
 #include "storage/try.h"
 
 namespace troupe::storage {
+namespace {
+
+// Commits wait while a piece is wiped.
+constexpr uint64_t max_wiped_pages = 512;
+
+}  // namespace
 
 absl::StatusOr<block_ring> block_ring::recover(ring_file from, visitor visit) {
   TROUPE_TRY_LET(const auto content, from.read());
@@ -20,7 +26,8 @@ absl::StatusOr<block_ring> block_ring::recover(ring_file from, visitor visit) {
     return visit(payload);
   };
   TROUPE_TRY_LET(const auto scanned, scan_ring(ring.file_.path(), content, add));
-  ring.head_ = scanned.head;
+  // All free pages may have blocks of the round before.
+  ring.head_ = ring.header().capacity() + scanned.head;
   for (const auto& [position, bytes] : scanned.repairs)
     TROUPE_TRY(ring.file_.write(position, bytes));
   TROUPE_TRY(ring.file_.sync());
@@ -44,9 +51,21 @@ absl::Status block_ring::append(std::string_view payload, uint64_t oldest) {
   sizes_.erase(sizes_.begin(), kept);
   sizes_.push_back(size);
   used_ = used_ - released + size;
-  head_ = (head_ + size) % header().capacity();
+  head_ += size;
   ++next_;
   return absl::OkStatus();
+}
+
+absl::StatusOr<bool> block_ring::wipe_before(uint64_t position) {
+  // New blocks have overwritten what is a whole round behind them.
+  wiped_ = std::max(wiped_, head_ - header().capacity());
+  if (wiped_ >= position) return true;
+  const uint64_t pages = std::clamp<uint64_t>(header().pages / 4, 1, max_wiped_pages);
+  const uint64_t size = std::min(position - wiped_, pages * header().page);
+  TROUPE_TRY(file_.write(wiped_, std::string(size, '\0')));
+  TROUPE_TRY(file_.sync());
+  wiped_ += size;
+  return wiped_ == position;
 }
 
 }  // namespace troupe::storage

@@ -36,6 +36,11 @@ class block_ring {
   // Writes block next() and releases those before `oldest`. Durable when it returns.
   // kResourceExhausted unless space remains for an empty block, which can release the others.
   absl::Status append(std::string_view payload, uint64_t oldest);
+  // Where the oldest needed block begins. Positions never wrap.
+  uint64_t tail() const { return head_ - used_; }
+  // Overwrites the next piece of the released blocks before `position`, an earlier tail(), with
+  // zeros. Durable when it returns. True when none of them is left.
+  absl::StatusOr<bool> wipe_before(uint64_t position);
   absl::Status probe() { return file_.probe(); }
 
  private:
@@ -46,6 +51,7 @@ class block_ring {
   uint64_t used_ = 0;           // their sum
   uint64_t next_ = 0;           // the sequence of the next block
   uint64_t head_ = 0;           // its position
+  uint64_t wiped_ = 0;          // no block before this position is left
   std::string frame_;           // scratch for append
 };
 

@@ -61,6 +61,7 @@ class scripted_host {
     g.oracle = {};
     const auto opener = [this, &g] { return committing_log::open(host_, g.name, g.incarnation); };
     g.calls = std::make_unique<script>(opener, g.oracle, random_.below(1'000'000));
+    if (&g != groups_.data()) g.calls->remove_purged_too();
   }
 
   // An interrupted erase leaves the old group as it was, or nothing.
@@ -82,6 +83,7 @@ class scripted_host {
     const uint64_t dice = random_.below(100);
     if (dice < 3) return host_->checkpoint();
     if (dice < 10) return commit();
+    if (dice >= 95) return host_->wipe_journal().status();
     if (dice >= 12) return g.calls->run(1);
     g.calls->close();
     g.erasing = true;

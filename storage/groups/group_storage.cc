@@ -134,6 +134,7 @@ class journaled_host final : public host_storage {
   absl::Status probe() override { return journal_->probe(); }
   bool wants_checkpoint() const override { return journal_->wants_checkpoint(); }
   absl::Status checkpoint() override { return journal_->checkpoint(); }
+  absl::StatusOr<bool> wipe_journal() override { return journal_->wipe(); }
   usage used() const override {
     const auto now = journal_->measure();
     return {now.commits, byte_count(now.pending), byte_count(now.free), now.full};

@@ -75,6 +75,8 @@ class journal {
   bool wants_checkpoint() const;
   // OK on a full disk, too.
   absl::Status checkpoint();
+  // As group_storage::wipe_journal.
+  absl::StatusOr<bool> wipe();
   // Makes an error final: all later writes and commits return the first one.
   absl::Status outcome_of(absl::Status status);
 
@@ -131,9 +133,11 @@ class journal {
   std::atomic<bool> looked_ = false;  // at the disk, since a checkpoint found it full
 
   // Locked in this order, with pending_file::on_disk after the first.
-  std::mutex checkpointing_;
+  std::mutex checkpointing_;  // guards wiping_before_
   std::mutex committing_;     // guards the next two members
   mutable std::mutex mutex_;  // guards the rest; never held while waiting for the disk
+
+  std::optional<uint64_t> wiping_before_;  // a position in the ring, while a wipe is under way
 
   block_ring ring_;
   std::string writing_;  // the records of the block that is being written

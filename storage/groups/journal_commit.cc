@@ -108,6 +108,23 @@ absl::Status journal::run_checkpoint() {
   return absl::OkStatus();
 }
 
+absl::StatusOr<bool> journal::wipe() {
+  const lock only(checkpointing_);
+  if (!wiping_before_) TROUPE_TRY(run_checkpoint());
+  const lock turn(committing_);
+  {
+    const lock state(mutex_);
+    TROUPE_TRY(failure_);
+    if (!wiping_before_ && blocked_)
+      return absl::ResourceExhaustedError(root_ + ": the disk has no space for a checkpoint");
+  }
+  if (!wiping_before_) wiping_before_ = ring_.tail();
+  auto is_done = ring_.wipe_before(*wiping_before_);
+  TROUPE_TRY(outcome_of(is_done.status()));
+  if (*is_done) wiping_before_.reset();
+  return is_done;
+}
+
 absl::Status journal::write_frozen(const std::vector<pending_ptr>& frozen) {
   if (frozen.size() >= many_files) write_together(frozen);
   for (const auto& f : frozen) {

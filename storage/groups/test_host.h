@@ -50,6 +50,7 @@ class committing_log final : public log_storage {
   absl::Status append(std::span<const batch_ptr> batches) override { return log_->append(batches); }
   absl::Status truncate_after(log_index last) override { return log_->truncate_after(last); }
   absl::Status purge(log_index last) override { return log_->purge(last); }
+  absl::StatusOr<bool> remove_purged() override { return log_->remove_purged(); }
   absl::Status note_committed(log_index last) override { return log_->note_committed(last); }
   log_index committed() const override { return log_->committed(); }
   duration saved_lease() const override { return log_->saved_lease(); }

@@ -61,6 +61,20 @@ std::vector<std::string> links_in(env& files) {
 
 using links_test = snapshot_test;
 
+TEST_F(links_test, a_snapshot_that_is_replaced_at_its_index_keeps_its_links_only_for_its_readers) {
+  const auto old_parts = make_parts(files_, {1, a_block}, 100);
+  const auto new_parts = make_parts(files_, {1, a_block}, 200);
+  ASSERT_TRUE(keep_parts(*store_, 7, old_parts).ok());
+  auto reader = *store_->read();
+  ASSERT_TRUE(keep_parts(*store_, 7, new_parts).ok());
+  store_->removed().free_all();
+  EXPECT_EQ(read_snapshot(*reader).value(), all_of(old_parts));
+  reader = *store_->read();
+  store_->removed().free_all();
+  EXPECT_EQ(links_in(files_).size(), 1U);
+  EXPECT_EQ(read_snapshot(*reader).value(), all_of(new_parts));
+}
+
 TEST_F(links_test, it_has_the_name_and_the_bytes_of_a_copy) {
   uint64_t index = 0;
   for (const auto& sizes : std::vector<std::vector<size_t>>{{0, 1},

@@ -11,8 +11,10 @@
 #include <absl/strings/strip.h>
 
 #include "proto/trace.h"
+#include "storage/env/bad_blocks.h"
 #include "storage/env/errors.h"
 #include "storage/env/files.h"
+#include "storage/raw_bytes.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -23,6 +25,16 @@ constexpr const char* unfinished = ".part";
 constexpr const char* aside = ".damaged";
 constexpr const char* beginning = "beginning";
 constexpr const char* diverged_file = "DIVERGED";
+constexpr const char* erasure_file = "erasure";
+
+struct raw_erasure_note {
+  static constexpr uint64_t own_magic = 0x5245'4550'554f'5254;  // "TROUPEER"
+
+  uint64_t magic = own_magic;
+  erasure_note note;
+  uint64_t checksum = 0;
+};
+static_assert(sizeof(raw_erasure_note) == 32);
 
 // Sorted by these names, the newest snapshot is the last.
 std::string name_of(const log_id& last) {
@@ -124,6 +136,20 @@ absl::Status snapshot_store::write_diverged() {
   return to->sync();
 }
 
+erasure_note snapshot_store::erasure() const {
+  const auto bytes = read_file(files_, absl::StrCat(dir_, "/", erasure_file));
+  const auto raw = raw_from<raw_erasure_note>(bytes.value_or(""));
+  return is_intact(raw, raw_erasure_note::own_magic) ? raw.note : erasure_note();
+}
+
+absl::Status snapshot_store::save_erasure(const erasure_note& note) {
+  const auto path = absl::StrCat(dir_, "/", erasure_file);
+  auto to = files_.open(path, open_mode::existing);
+  if (absl::IsNotFound(to.status())) to = files_.open(path, open_mode::create);
+  TROUPE_TRY(to.status());
+  return write_over_bad_blocks(**to, 0, bytes_of(with_checksum(raw_erasure_note{.note = note})));
+}
+
 absl::Status snapshot_store::write_beginning(const snapshot_meta& meta) {
   if (beginning_ == meta) return absl::OkStatus();
   const auto path = absl::StrCat(dir_, "/", beginning), part = path + unfinished;
@@ -170,7 +196,9 @@ absl::Status snapshot_store::tidy_up() {
   TROUPE_TRY_LET(const auto names, files_.list(dir_));
   bool removed = newest_ && !std::exchange(diverged_, {}).empty();
   if (removed) TROUPE_TRY(remove_if_there(files_, absl::StrCat(dir_, "/", diverged_file)));
+  // The newest snapshot may have replaced one of the same name, which had other links.
   std::weak_ptr<const void> readers_of_links;
+  if (newest_) readers_of_links = readers_[newest_->meta.last.last];
   for (const auto& name : names) {
     const auto path = dir_ + "/" + name;
     const auto id = parse_name(name);
@@ -183,6 +211,7 @@ absl::Status snapshot_store::tidy_up() {
     if (id) readers_.erase(*id);
     removed = true;
   }
+  if (newest_) readers_.erase(newest_->meta.last.last);
   // A corrupt snapshot keeps its links, and may not be able to say which they are.
   if (!damaged_)
     retire_links(

@@ -237,5 +237,28 @@ TEST_F(snapshot_test, a_power_cut_while_the_old_one_is_freed_leaves_the_new_one)
       });
 }
 
+TEST_F(snapshot_test, a_power_cut_leaves_one_of_two_snapshots_of_the_same_entry) {
+  cut_everywhere(
+      [](snapshot_store& store) { ASSERT_TRUE(write_snapshot(store, meta_at(7), "old").ok()); },
+      [](snapshot_store& store) { return write_snapshot(store, meta_at(7), "new"); },
+      [](memory_env& disk, bool done) {
+        const auto store = snapshot_store::open(disk, "snapshots").value();
+        const auto state = read_snapshot(*store->read().value()).value();
+        EXPECT_TRUE(state == "new" || (state == "old" && !done)) << state;
+      });
+}
+
+TEST_F(snapshot_test, a_note_of_erasure_is_kept_and_a_missing_or_corrupt_one_is_empty) {
+  EXPECT_EQ(store_->erasure(), erasure_note());
+  for (const uint64_t index : {7, 9}) {
+    const erasure_note note{log_index(index), log_time(1000 * index)};
+    ASSERT_TRUE(store_->save_erasure(note).ok());
+    open();
+    EXPECT_EQ(store_->erasure(), note);
+  }
+  ASSERT_TRUE(files_.open("snapshots/erasure", open_mode::existing).value()->write(8, "x").ok());
+  EXPECT_EQ(store_->erasure(), erasure_note());
+}
+
 }  // namespace
 }  // namespace troupe::storage

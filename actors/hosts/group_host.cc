@@ -185,7 +185,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->judge = std::make_shared<monitoring::replica_judge>(o.id, p->config, host, p->links);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
   const auto journal =
-      spawn_at<journal_writer>(system, for_journal(system, *host), {o.storage, checkpoints});
+      spawn_at<journal_writer>(system, for_journal(system, *host),
+                               {o.storage, checkpoints, p->config.compaction.erase_within});
   if (o.storage->defers_syncs()) host->journal = journal;
   const auto version = std::make_shared<std::atomic<uint64_t>>();
   const pulses::options own{o.id,     o.address, std::mt19937_64(~o.seed)() | 1,

@@ -1,5 +1,6 @@
 // The journal_writer actor: makes the logs of all groups of a host durable, with one sync for all
-// requests in its mailbox. Its checkpointer moves the journal into the groups' own files meanwhile.
+// requests in its mailbox. Its checkpointer moves the journal into the groups' own files meanwhile,
+// and overwrites old records, which may have erased data.
 //
 // Both exit when nobody holds them any more, so after the last log store, or when the disk fails.
 #pragma once
@@ -7,6 +8,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/protocol/messages/alarm.h"
 #include "actors/protocol/messages/as_actor.h"
 #include "actors/protocol/messages/interfaces.h"
 #include "actors/runtime/wakeups.h"
@@ -18,14 +20,22 @@ namespace troupe {
 class checkpointer {
  public:
   static constexpr const char* actor_name = "checkpointer";
-  using handle = caf::typed_actor<replies_to<wake>::with<done>>;
+  using handle = caf::typed_actor<replies_to<wake>::with<done>,
+                                  replies_to<wipe_journal>::with<done>, reacts_to<tick>>;
   using options = std::shared_ptr<storage::group_storage>;
 
-  checkpointer(handle::pointer /*self*/, options storage) : storage_(std::move(storage)) {}
+  checkpointer(handle::pointer self, options storage) : self_(self), storage_(std::move(storage)) {}
   handle::behavior_type behavior();
 
  private:
+  caf::result<done> on_wipe();
+  void wipe_more();
+
+  handle::pointer self_;
   const options storage_;
+  // Who waits for the wipe that is under way, and for the next: at most a few for each replica.
+  std::vector<route> wiping_, wiping_next_;
+  alarm wipe_again_;
 };
 
 class journal_writer {
@@ -35,6 +45,7 @@ class journal_writer {
   struct options {
     std::shared_ptr<storage::group_storage> storage;
     checkpointer::handle checkpoints;
+    duration erase_within{0};  // as in core::compaction
   };
 
   journal_writer(handle::pointer self, options o) : self_(self), options_(std::move(o)) {}
@@ -45,6 +56,7 @@ class journal_writer {
   void add(commit_journal m);
   void sync();
   void checkpoint();
+  void wipe_if_due();
 
   handle::pointer self_;
   const options options_;
@@ -53,6 +65,7 @@ class journal_writer {
   bool probe_ = false;
   bool written_ = false;  // since the last probe
   bool checkpointing_ = false;
+  std::optional<instant> next_wipe_;
 };
 
 }  // namespace troupe

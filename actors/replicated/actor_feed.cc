@@ -69,6 +69,11 @@ class feed_reader {
 
 }  // namespace
 
+feed_notes::block feed_notes::block::pack(const note_map& notes) {
+  const auto plain = codec::encode(notes);
+  return {plain.size(), compress(plain, 1)};
+}
+
 std::optional<feed_notes::note_map> feed_notes::block::unpack() const {
   return codec::decode<note_map>(decompress(bytes, length).value_or(""));
 }
@@ -83,8 +88,7 @@ feed_notes::note& feed_notes::note_at(log_index at) {
 }
 
 void feed_notes::pack_newest() {
-  const auto plain = codec::encode(newest_);
-  add_block(newest_.rbegin()->first, {plain.size(), compress(plain, 1)});
+  add_block(newest_.rbegin()->first, block::pack(newest_));
   newest_.clear();
   newest_bytes_ = 0;
 }
@@ -112,6 +116,22 @@ void feed_notes::add_exception(log_index at, id_range handled) { note_at(at).han
 
 void feed_notes::forget(log_index up_to) {
   while (!blocks_.empty() && blocks_.begin()->first <= up_to.value) drop_oldest_block();
+  const auto drop_from = [&](note_map& notes) {
+    const auto kept = notes.upper_bound(up_to.value);
+    if (kept == notes.begin()) return false;
+    known_from_ = std::max(known_from_, std::prev(kept)->first + 1);
+    notes.erase(notes.begin(), kept);
+    return true;
+  };
+  // The size of the newest notes only decides when they are packed, so it may be too high.
+  if (drop_from(newest_) && newest_.empty()) newest_bytes_ = 0;
+  if (blocks_.empty()) return;
+  const auto& [last, oldest] = *blocks_.begin();
+  if (auto notes = oldest.unpack(); notes && drop_from(*notes)) {
+    block_bytes_ -= cost_of(oldest.bytes);
+    unpacked_.clear();
+    add_block(last, block::pack(*notes));
+  }
 }
 
 void feed_notes::adopt(const translator& messages) {

@@ -35,7 +35,7 @@ class feed_notes {
   void add_unlogged(log_index at, std::string entry);
   // Notes that handlers did not get all messages of the entry `at`, but only those in `handled`.
   void add_exception(log_index at, id_range handled = {});
-  // Drops the notes up to this index. Only whole blocks are dropped, so some of them may stay.
+  // Drops the notes up to this index. They may have data that was erased since.
   void forget(log_index up_to);
   // Converts the loaded notes from an earlier program's types to this program's.
   void adopt(const translator& messages);
@@ -52,6 +52,7 @@ class feed_notes {
     uint64_t length = 0;  // before compression
     std::string bytes;
 
+    static block pack(const note_map& notes);
     std::optional<note_map> unpack() const;
     friend auto inspect(auto& f, block& b) { return f(b.length, b.bytes); }
   };

@@ -127,12 +127,14 @@ TEST(feed_notes_test, many_similar_notes_take_a_few_bytes_each_and_end_with_the_
   auto loaded = codec::decode<feed_notes>(codec::encode(notes)).value();
   loaded.adopt({});
   loaded.forget(log_index(count));
-  EXPECT_EQ(loaded.find(log_index(2)), nullptr);
-  EXPECT_LE(loaded.known_from(), log_index(count + 1));
+  for (uint64_t n = 1; n <= count; ++n) ASSERT_EQ(loaded.find(log_index(n)), nullptr);
+  EXPECT_EQ(loaded.known_from(), log_index(count + 1));
   for (uint64_t n = count / 2 + 1; n <= count; ++n) {
     ASSERT_EQ(loaded.find(log_index(2 * n - 1)), nullptr);
     ASSERT_EQ(loaded.find(log_index(2 * n))->unlogged, std::vector{timer(n)});
   }
+  loaded.forget(log_index(2 * count));
+  EXPECT_EQ(loaded.find(log_index(2 * count)), nullptr);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 import glob
 import json
 import os
+import pathlib
 import signal
 import unittest
 
@@ -90,6 +91,26 @@ class OneNodeTest(unittest.TestCase):
         code, _, said = ctl.run(self.node.raft_port, 'snapshot', '7')
         self.assertEqual(code, ctl.REFUSED)
         self.assertIn('node 7 is no member', said)
+
+
+class ErasureTest(unittest.TestCase):
+    def test_an_overwritten_value_leaves_all_files_with_a_snapshot(self):
+        node = nodes.one_node(self).start()
+        secret = os.urandom(16).hex()
+
+        def files_with_secret():
+            return [path for path in pathlib.Path(node.data_dir()).rglob('*')
+                    if path.is_file() and secret.encode() in path.read_bytes()]
+        node.call('SET', 'k', secret)
+        ctl.do(node, 'snapshot', '1')
+        node.call('SET', 'k', 'harmless')
+        node.kill()
+        self.assertNotEqual(files_with_secret(), [])
+        node.start()
+        self.assertEqual(node.call('GET', 'k'), 'harmless')
+        ctl.do(node, 'snapshot', '1')
+        node.kill()
+        self.assertEqual(files_with_secret(), [])
 
 
 class ClusterTest(unittest.TestCase):

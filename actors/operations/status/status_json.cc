@@ -111,6 +111,7 @@ std::string status_json(const status& s, const std::string& machine) {
               {"applied_index", s.applied.value},
               {"snapshot_index", s.snapshot.value},
               {"purged_index", s.purged.value},
+              {"erased_index", s.erased.value},
               {"membership", members(s.members)},
               {"membership_log_id", text_of(s.membership_at)},
               {"membership_committed", s.membership_committed},

@@ -33,6 +33,8 @@ status status_of(const metrics& m, instant now) {
   s.applied = m.applied;
   s.snapshot = m.snapshot;
   s.purged = m.purged;
+  s.erased = m.erased;
+  s.is_erasing = m.is_erasing;
   s.members = m.members;
   s.membership_at = m.members_at;
   s.membership_committed = m.members_committed();

@@ -392,6 +392,31 @@ absl::StatusOr<bool> log_store::purge_some() {
   return next == p.upto;
 }
 
+// Only the newest request matters to the server, so one that has not begun is dropped.
+caf::result<done> log_store::on_wipe() {
+  // Quarantined segments may have purged entries, and stay until the log is repaired.
+  if (storage_->lost()) return make_error(raft_errc::busy);
+  wiping_next_ = route::of_current(self_, raft_errc::busy);
+  if (!wiping_) wipe_more();
+  return caf::delegated<done>{};
+}
+
+void log_store::wipe_more() {
+  if (!wiping_) wiping_ = std::exchange(wiping_next_, std::nullopt);
+  const auto is_done = storage_->remove_purged();
+  const bool goes_on = is_done.ok() && !*is_done;
+  if (goes_on || wiping_next_) wipe_again_.set(self_, self_->clock().now() + purge_pause);
+  if (goes_on) return;
+  const auto asker = *std::exchange(wiping_, std::nullopt);
+  if (absl::IsResourceExhausted(is_done.status()))
+    return asker.deliver(self_, make_error(raft_errc::read_only));
+  if (!is_done.ok()) return asker.deliver(self_, fail(is_done.status()));
+  if (!policy_->journal) return asker.deliver(self_, done{});
+  self_->request(policy_->journal, caf::infinite, wipe_journal{})
+      .then([this, asker](const done&) { asker.deliver(self_, done{}); },
+            [this, asker](const caf::error& e) { asker.deliver(self_, e); });
+}
+
 caf::result<log_state> log_store::on_reset(const reset_log& m) {
   if (m.fence != storage_->saved_vote()) return make_error(raft_errc::fenced);
   if (!holds(*storage_, m.to.last.last)) memberships_.clear();
@@ -425,6 +450,7 @@ void log_store::scrub_later() {
 
 void log_store::on_tick(const tick& t) {
   if (purging_.next.on_tick(self_, t)) purge_more();
+  if (wipe_again_.on_tick(self_, t)) wipe_more();
   // A full journal may not take the write, which only shortens the wait after the next restart.
   if (earlier_lease_.on_tick(self_, t) && !disk_.full) {
     if (auto status = storage_->save_lease(lease_); !status.ok()) static_cast<void>(fail(status));
@@ -456,7 +482,7 @@ log_store_actor::behavior_type log_store::behavior() {
       [this](const repair_log& m) { return on_repair(m); },
       [this](const find_batches& m) { return on_find(m); },
       [this](const purge_log& m) { return on_purge(m); },
-      [](const wipe_log&) { return done{}; },
+      [this](const wipe_log&) { return on_wipe(); },
       [this](const reset_log& m) { return on_reset(m); },
       [this](const refuse_directory& m) { return on_refuse(m); },
       [this](const note_committed& m) { on_note(m); },

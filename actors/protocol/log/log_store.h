@@ -86,6 +86,7 @@ class log_store {
   caf::result<repaired> on_repair(const repair_log& m);
   caf::result<log_slice> on_find(const find_batches& m);
   caf::result<log_state> on_purge(const purge_log& m);
+  caf::result<done> on_wipe();
   caf::result<log_state> on_reset(const reset_log& m);
   caf::result<done> on_refuse(const refuse_directory& m);
   void on_note(const note_committed& m);
@@ -111,6 +112,7 @@ class log_store {
   void tell_news(const caf::actor_addr& watcher);
   absl::StatusOr<bool> purge_some();
   void purge_more();
+  void wipe_more();
   void answer_purges(log_index upto, const auto& answer);
   void scrub_later();
 
@@ -125,6 +127,9 @@ class log_store {
   alarm earlier_lease_;  // when a longer one of an earlier process has ended
   sync_round unsynced_;
   purge_in_parts purging_;
+  // Who waits for the series of remove_purged() that is under way, and for the next.
+  std::optional<route> wiping_, wiping_next_;
+  alarm wipe_again_;
   core::disk_space disk_;
   std::vector<caf::actor_addr> watchers_;  // get disk_news
   bool has_failed_ = false;

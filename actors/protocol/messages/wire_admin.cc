@@ -141,6 +141,11 @@ void put(const purge_now& p, proto::AdminRequest::Purge* out) {
   out->set_upto(p.upto.value);
 }
 
+void put(const snapshot_now& s, proto::AdminRequest* out) {
+  out->set_snapshot(s.who.value);
+  out->set_erases(s.erases);
+}
+
 void put_command(const admin_command& command, proto::AdminRequest* out) {
   if (const auto* c = std::get_if<change_members>(&command))
     put(*c, out->mutable_change_members());
@@ -153,7 +158,7 @@ void put_command(const admin_command& command, proto::AdminRequest* out) {
   else if (const auto* e = std::get_if<elect>(&command))
     out->set_elect(e->who.value);
   else if (const auto* s = std::get_if<snapshot_now>(&command))
-    out->set_snapshot(s->who.value);
+    put(*s, out);
   else if (const auto* v = std::get_if<switch_version>(&command))
     out->set_switch_version(v->to.value);
   else if (std::holds_alternative<check_states>(command))
@@ -180,7 +185,7 @@ std::optional<admin_command> command_of(const proto::AdminRequest& in) {
     case proto::AdminRequest::kElect:
       return elect{node_id(in.elect())};
     case proto::AdminRequest::kSnapshot:
-      return snapshot_now{node_id(in.snapshot())};
+      return snapshot_now{node_id(in.snapshot()), in.erases()};
     case proto::AdminRequest::kPurge:
       return purge_now{node_id(in.purge().node()), log_index(in.purge().upto())};
     case proto::AdminRequest::kSwitchVersion:
@@ -357,6 +362,8 @@ void put(const status& m, proto::StatusReply* out) {
   out->set_obstacle(m.obstacle);
   out->set_founding(m.founding.value);
   out->set_is_relocated(m.is_relocated);
+  out->set_erased(m.erased.value);
+  out->set_is_erasing(m.is_erasing);
 }
 
 std::optional<status> get(proto::StatusReply& in) {
@@ -401,6 +408,8 @@ std::optional<status> get(proto::StatusReply& in) {
   m.obstacle = in.obstacle();
   m.founding = core::founding_id(in.founding());
   m.is_relocated = in.is_relocated();
+  m.erased = log_index(in.erased());
+  m.is_erasing = in.is_erasing();
   return m;
 }
 

@@ -44,10 +44,10 @@ void log_compactor::free_space() {
 
 // While this node leads, the leader actor is told of the purge instead of the voter, whose view of
 // the log is out of date then in any case.
-void log_compactor::purge(log_index upto, const route& to) {
+void log_compactor::purge(log_index upto, std::function<void(admin_reply)> then) {
   self_->request(node_.store, caf::infinite, purge_log{upto})
       .then(
-          [this, to](const log_state& s) {
+          [this, then](const log_state& s) {
             node_.board->post([&](metrics& m) { m.purged = s.purged.index; });
             state_.on_purged(s.purged.index);
             self_->send(machine_, purge_news{s.purged.index});
@@ -55,10 +55,10 @@ void log_compactor::purge(log_index upto, const route& to) {
               self_->send(leader_.actor(), purge_news{s.purged.index});
             else
               voter_.on_purged(s.purged);
-            to.deliver(self_, admin_reply{{}, node_.id, {{}, s.purged.index}});
+            then(admin_reply{{}, node_.id, {{}, s.purged.index}});
           },
-          [this, to](const caf::error& e) {
-            to.deliver(self_, admin_reply{code_of(e, raft_errc::outcome_unknown), node_.id});
+          [this, then](const caf::error& e) {
+            then(admin_reply{code_of(e, raft_errc::outcome_unknown), node_.id});
           });
 }
 
@@ -73,25 +73,23 @@ caf::result<admin_reply> log_compactor::on_purge_order(log_index upto) {
                      "; `ctl snapshot ", node_.id.value, "` makes ", end ? "a newer one" : "one");
     return admin_reply{raft_errc::not_allowed, {}, {}, why};
   }
-  purge(upto, route_to_operator());
+  purge(upto, [this, to = route_to_operator()](admin_reply r) { to.deliver(self_, std::move(r)); });
   return caf::delegated<admin_reply>{};
 }
 
 caf::result<admin_reply> log_compactor::on_snapshot_order(duration timeout) {
   if (!node_.sink) return admin_reply{raft_errc::not_allowed, {}, {}, "this node has no snapshots"};
-  const auto make = [this, to = route_to_operator(), deadline = now() + bounded(timeout)] {
+  catch_up(timeout, [this, to = route_to_operator(), deadline = now() + bounded(timeout)] {
     snapshot_for(to, deadline);
-  };
-  if (leader_ || !voter_.leader(now())) {
-    make();
-  } else {
-    // A follower first applies what the leader has acknowledged, so that the snapshot contains it.
-    // If that fails, it makes a snapshot of the state that it has.
-    const read catch_up{.mode = read_mode::follower, .patience = bounded(timeout) / 2};
-    self_->request(server_actor{self_}, catch_up.patience, catch_up)
-        .then([make](const outcome&) { make(); }, [make](const caf::error&) { make(); });
-  }
+  });
   return caf::delegated<admin_reply>{};
+}
+
+void log_compactor::catch_up(duration timeout, const std::function<void()>& then) {
+  if (leader_ || !voter_.leader(now())) return then();
+  const read barrier{.mode = read_mode::follower, .patience = bounded(timeout) / 2};
+  self_->request(server_actor{self_}, barrier.patience, barrier)
+      .then([then](const outcome&) { then(); }, [then](const caf::error&) { then(); });
 }
 
 void log_compactor::snapshot_for(const route& to, instant deadline) {
@@ -100,14 +98,15 @@ void log_compactor::snapshot_for(const route& to, instant deadline) {
           [this, to](const made_snapshot& s) {
             to.deliver(self_, admin_reply{{}, node_.id, {{}, s.last}});
           },
-          [this, to](const caf::error& e) {
-            const auto code = code_of(e, raft_errc::outcome_unknown);
-            const auto why = e == caf::sec::request_timeout
-                                 ? "it is still being made; `status` shows it"
-                             : state_.state_missing() ? state_.why_missing()
-                                                      : why_no_snapshot(code);
-            to.deliver(self_, admin_reply{code, {}, {}, why});
-          });
+          [this, to](const caf::error& e) { to.deliver(self_, refusal_for(e)); });
+}
+
+admin_reply log_compactor::refusal_for(const caf::error& e) const {
+  const auto code = code_of(e, raft_errc::outcome_unknown);
+  const auto why = e == caf::sec::request_timeout ? "it is still being made; `status` shows it"
+                   : state_.state_missing()       ? state_.why_missing()
+                                                  : why_no_snapshot(code);
+  return {code, {}, {}, why};
 }
 
 }  // namespace troupe

@@ -4,6 +4,8 @@
 // Part of the server actor.
 #pragma once
 
+#include <functional>
+
 #include "actors/protocol/context/node_context.h"
 #include "actors/protocol/server/own_leader.h"
 #include "actors/protocol/server/state_repairer.h"
@@ -25,10 +27,19 @@ class log_compactor {
   caf::result<admin_reply> on_snapshot_order(duration timeout);
   caf::result<admin_reply> on_purge_order(log_index upto);
 
+  // -- also for the eraser --
+  log_index snapshot_end() const { return snapshot_end_; }
+  void purge(
+      log_index upto, std::function<void(admin_reply)> then = [](const admin_reply&) {});
+  // A follower first applies what the leader has acknowledged, so that a snapshot contains it. If
+  // that fails, it goes on with the state that it has.
+  void catch_up(duration timeout, const std::function<void()>& then);
+  // The answer to an order whose snapshot has failed with this error.
+  admin_reply refusal_for(const caf::error& e) const;
+  route route_to_operator();
+
  private:
   void snapshot_for(const route& to, instant deadline);
-  void purge(log_index upto, const route& to = {});
-  route route_to_operator();
   instant now() const { return self_->clock().now(); }
 
   server_actor::pointer self_;

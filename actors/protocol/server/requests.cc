@@ -149,6 +149,7 @@ done server::on_configure(const configure& m) {
   else if (sleep_)
     sleep_->on_client_request();
   if (m.compaction) self_->send(options_.machine, m);  // a snapshot may be due now
+  if (m.compaction) eraser_.schedule();
   arm();
   return {};
 }
@@ -160,9 +161,10 @@ caf::result<admin_reply> server::on_admin(const admin_request& m) {
         raft_errc::not_allowed, {}, {}, "this is a single node, and no host of groups"};
   if (sleep_) sleep_->on_client_request();
   if (const auto* e = std::get_if<elect>(&m.command)) return on_elect(m, e->who);
-  if (const auto* s = std::get_if<snapshot_now>(&m.command))
-    return s->who == node().id ? compactor_.on_snapshot_order(m.patience)
-                               : router_.to_member(m, s->who);
+  if (const auto* s = std::get_if<snapshot_now>(&m.command)) {
+    if (s->who != node().id) return router_.to_member(m, s->who);
+    return s->erases ? eraser_.on_order(m.patience) : compactor_.on_snapshot_order(m.patience);
+  }
   if (const auto* p = std::get_if<purge_now>(&m.command))
     return p->who == node().id ? compactor_.on_purge_order(p->upto) : router_.to_member(m, p->who);
   if (const auto* r = std::get_if<rebuild>(&m.command))

@@ -44,7 +44,8 @@ server::server(handle::pointer self, options o)
       whereabouts_(part(), [this](const status& s) { return !leader_ && !guard_.on_status(s); }),
       router_(part(), leader_, options_.machine,
               [this](log_index index) { feed_.await(index), hand_committed_over(); }),
-      compactor_(self, node(), voter_, leader_, state_repairer_, options_.machine) {
+      compactor_(self, node(), voter_, leader_, state_repairer_, options_.machine),
+      eraser_(self, node(), compactor_, options_.machine, options_.seed) {
   if (node().policy->sleep) sleep_.emplace(self, node(), voter_, roster_, [this] { arm(); });
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
   self_->link_to(node().store);
@@ -288,6 +289,7 @@ void server::on_tick(const tick& t) {
   checker_.on_tick(t);
   results_.on_tick(t);
   suspects_.on_tick(t);
+  eraser_.on_tick(t);
   if (guard_.on_tick(t, static_cast<bool>(leader_))) {
     settle();
     if (sleep_ && !known_leader() && campaigns_by_itself()) sleep_->await_permission();
@@ -350,7 +352,9 @@ server_actor::behavior_type server::behavior() {
       [this](const led& m) { on_led(m); },
       [this](const founding_committed& m) { on_founding(m.id); },
       [this](const snapshot_kept& m) { compactor_.on_snapshot_kept(m); },
-      [this](const snapshot_news& m) { compactor_.on_snapshot_news(m); },
+      [this](const snapshot_news& m) {
+        compactor_.on_snapshot_news(m), eraser_.on_snapshot_news(m);
+      },
       [this](const disk_news& m) { on_disk_news(m.space); },
       [this](const machine_news& m) { on_machine_news(m); },
       [this](const make_room&) { compactor_.free_space(); },

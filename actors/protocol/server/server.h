@@ -21,6 +21,7 @@
 #include "actors/protocol/server/digest_checker.h"
 #include "actors/protocol/server/directory_guard.h"
 #include "actors/protocol/server/donor_choice.h"
+#include "actors/protocol/server/eraser.h"
 #include "actors/protocol/server/follower_sleep.h"
 #include "actors/protocol/server/founder.h"
 #include "actors/protocol/server/jitter.h"
@@ -210,6 +211,7 @@ class server {
   std::optional<follower_sleep> sleep_;  // only on a host
   request_router router_;
   log_compactor compactor_;
+  eraser eraser_;
   log_donor donor_{part()};
   donor_choice donors_;
 };

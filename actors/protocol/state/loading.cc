@@ -45,6 +45,7 @@ void state_machine::show(machine_state now) {
 
 void state_machine::halt(machine_state::cause because, std::string why) {
   state_ = state::missing;
+  cleaner_.give_up();
   digests_.give_up();
   snapshots_.give_up();
   if (because == machine_state::cause::lost)
@@ -88,6 +89,7 @@ void state_machine::on_load_snapshot() {
     return;
   }
   state_ = state::loading;
+  cleaner_.give_up();
   digests_.forget();
   snapshots_.give_up();
   self_->request(options_.node->sink, caf::infinite, open_snapshot{})
@@ -149,6 +151,7 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
   applied_ = snapshot.last.last.index;
   committed_ = std::max(committed_, applied_);
   snapshots_.begin_behind(snapshot, size);
+  cleaner_.note_change(applied_);
   membership_told_.reset();
   begin_results_at(snapshot.last);
   if (guarded([&] { rules_.restore(snapshot.version); }) && applied_ >= stored_) tell_membership();

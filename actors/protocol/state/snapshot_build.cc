@@ -50,11 +50,11 @@ void snapshot_build::ask_sink(Request request, Then then) {
           });
 }
 
-void snapshot_build::begin() {
+void snapshot_build::begin(bool may_replace) {
   TROUPE_EVENT(info) << "taking a snapshot up to " << meta_.last.last;
   if (const auto* t = node_->board->tracing())
     span_ = t->begin("raft.snapshot.build", "raft.index", meta_.last.last.index.value);
-  ask_sink<done>(begin_snapshot{meta_, since_}, [this](const done&) { read_more(); });
+  ask_sink<done>(begin_snapshot{meta_, since_, may_replace}, [this](const done&) { read_more(); });
 }
 
 void snapshot_build::read_more() {

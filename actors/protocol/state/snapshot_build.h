@@ -30,7 +30,8 @@ class snapshot_build : public std::enable_shared_from_this<snapshot_build> {
                  storage::snapshot_meta meta, core::growth since, bool may_link, on_end ended);
   ~snapshot_build();
 
-  void begin();
+  // `may_replace`: as in begin_snapshot.
+  void begin(bool may_replace);
   // Reads the next piece. The build asks for this call with snapshot_more.
   void read_more();
 

@@ -1,6 +1,7 @@
 #include "actors/protocol/state/snapshot_maker.h"
 
 #include "caf/typed_event_based_actor.hpp"
+#include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -86,6 +87,19 @@ caf::result<made_snapshot> snapshot_maker::on_make_snapshot() {
   return waiting.emplace_back(self_->make_response_promise<made_snapshot>());
 }
 
+void snapshot_maker::when_idle(std::function<void()> next) {
+  when_idle_ = std::move(next);
+  if (!build_ && when_idle_) std::exchange(when_idle_, nullptr)();
+}
+
+void snapshot_maker::make_anew(log_index purged, snapshot_build::on_end then) {
+  TROUPE_CHECK(!build_, "one snapshot is made at a time");
+  if (!ready_()) return then(raft_errc::busy);
+  purged_ = std::max(purged_, purged);
+  after_build_ = std::move(then);
+  if (const auto why = begin(); why != raft_errc::none) std::exchange(after_build_, nullptr)(why);
+}
+
 std::unique_ptr<snapshot_source> snapshot_maker::begin_source() {
   try {
     hooks_.forget_effects(purged_);
@@ -116,7 +130,7 @@ raft_errc snapshot_maker::begin() {
   const bool may_link = server_.has_other_members;
   build_ = std::make_shared<snapshot_build>(self_, node_, std::move(from), now_, before_, may_link,
                                             [this](raft_errc how) { on_end(how); });
-  build_->begin();
+  build_->begin(/*may_replace=*/after_build_ != nullptr);
   return raft_errc::none;
 }
 
@@ -146,7 +160,9 @@ void snapshot_maker::on_end(raft_errc how) {
   }
   answer(how);
   waiting_ = std::exchange(waiting_next_, {});
-  if (!waiting_.empty()) {
+  if (after_build_) std::exchange(after_build_, nullptr)(how);
+  if (when_idle_) std::exchange(when_idle_, nullptr)();
+  if (!waiting_.empty() && !build_) {
     const auto why = how != raft_errc::none ? how : ready_() ? begin() : raft_errc::busy;
     if (why != raft_errc::none) answer(why);
   }

@@ -42,6 +42,12 @@ class snapshot_maker {
   // Continues the snapshot that is being made, or checks whether one is due.
   void on_more();
   caf::result<made_snapshot> on_make_snapshot();
+  // Calls `next` as soon as no snapshot is being made, and before another one begins. It replaces
+  // an earlier function that still waits.
+  void when_idle(std::function<void()> next);
+  // Makes a snapshot even if the newest ends at the same entry, without what the machine keeps for
+  // subscribers of the entries up to `purged`. Precondition: !busy().
+  void make_anew(log_index purged, snapshot_build::on_end then);
   // The snapshot that is being made is of no use any more.
   void give_up();
 
@@ -76,6 +82,8 @@ class snapshot_maker {
   std::shared_ptr<snapshot_build> build_;
   // For the snapshot that is being made, and for the next one because that is too old.
   std::vector<caf::typed_response_promise<made_snapshot>> waiting_, waiting_next_;
+  std::function<void()> when_idle_;
+  snapshot_build::on_end after_build_;  // of make_anew()
   core::backoff backoff_{std::chrono::seconds(1), std::chrono::seconds(10)};
   instant not_before_{};  // no snapshot begins by itself before
   bool wanted_ = false;   // due, whatever the policy says

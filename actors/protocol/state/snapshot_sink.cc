@@ -26,6 +26,7 @@ snapshot_sink::snapshot_sink(handle::pointer self, options o)
       board_(std::move(o.board)),
       scrub_(o.scrub),
       policy_(std::move(o.policy)) {
+  news_.erasure = store_->erasure();
   scrub_later();
   show(newest());
 }
@@ -90,7 +91,8 @@ absl::Status snapshot_sink::keep() {
 
 caf::result<done> snapshot_sink::on_begin(const begin_snapshot& m) {
   const auto& end = m.meta.last.last.index;
-  if (end <= newest()) return make_error(raft_errc::not_allowed);
+  if (end < newest() || (end == newest() && !m.may_replace))
+    return make_error(raft_errc::not_allowed);
   // A received snapshot that was never completed is dropped when the log has come as far without
   // it.
   if (received_ && end < received_->name.last.index) return make_error(raft_errc::busy);
@@ -212,6 +214,25 @@ caf::result<backup_reply> snapshot_sink::on_backup(const backup_request& m) {
   return reply;
 }
 
+// -- erased data ----------------------------------------------------------------------------------
+
+caf::result<done> snapshot_sink::on_note_erasure(const note_erasure& m) {
+  erasure_.emplace(m.note, route::of_current(self_, raft_errc::busy));
+  free_later(free_pause);
+  save_erasure_if_due();
+  return caf::delegated<done>{};
+}
+
+// Without the note, the erasure is only repeated after a restart.
+void snapshot_sink::save_erasure_if_due() {
+  if (!erasure_ || store_->removed().has_links()) return;
+  const auto [note, asker] = *std::exchange(erasure_, std::nullopt);
+  if (const auto saved = store_->save_erasure(note); !saved.ok())
+    TROUPE_EVENT(warn) << "cannot note the removal of erased data: " << saved.message();
+  news_.erasure = note;
+  asker.deliver(self_, done{});
+}
+
 // -- corruption -----------------------------------------------------------------------------------
 
 done snapshot_sink::on_quarantine(const quarantine& m) {
@@ -271,8 +292,10 @@ void snapshot_sink::on_unreadable(const absl::Status& how) {
 
 void snapshot_sink::on_tick(const tick& t) {
   if (copy_is_over_.on_tick(self_, t)) copied_.reset();
-  if (free_again_.on_tick(self_, t))
+  if (free_again_.on_tick(self_, t)) {
     free_later(store_->removed().free_some() ? free_pause : read_pause);
+    save_erasure_if_due();
+  }
   if (!scrub_again_.on_tick(self_, t)) return;
   if (storage::lacks_descriptors()) return scrub_later();
   if (const auto how = verify_some(); !how.ok()) on_unreadable(how);
@@ -287,7 +310,7 @@ snapshot_sink_actor::behavior_type snapshot_sink::behavior() {
       [this](const open_snapshot&) { return on_open(); },
       [this](const backup_request& m) { return on_backup(m); },
       [this](const quarantine& m) { return on_quarantine(m); },
-      [](const note_erasure&) { return done{}; },
+      [this](const note_erasure& m) { return on_note_erasure(m); },
       [this](const diverged& m) { on_diverged(m); },
       [this](const watch_snapshots& m) { on_watch(m); },
       [this](const watch_news&) { on_watch_news(); },

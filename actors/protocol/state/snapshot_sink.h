@@ -74,6 +74,10 @@ class snapshot_sink {
   void on_unreadable(const absl::Status& how);
   void scrub_later();
 
+  // -- erased data --
+  caf::result<done> on_note_erasure(const note_erasure& m);
+  void save_erasure_if_due();
+
   log_index newest() const;
   void show(log_index usable);
   absl::Status keep();
@@ -92,6 +96,8 @@ class snapshot_sink {
   core::growth since_;  // as in begin_snapshot
   std::optional<incoming> received_;
   alarm free_again_;  // frees the bytes of removed files
+  // Waits until the links of older snapshots are gone.
+  std::optional<std::pair<storage::erasure_note, route>> erasure_;
 
   // The copy that an operator, or another node's fetcher, is reading.
   std::unique_ptr<storage::snapshot_reader> copied_;

@@ -177,6 +177,7 @@ void state_machine::apply_one(apply_queue::item next) {
   if (const auto* t = options_.node->board->tracing())
     t->begin_each("raft.apply", {&next.what, 1}, spans);
   if (b.last_index() > stored_ && !tell_membership()) return;
+  if (may_erase(b)) cleaner_.note_change(b.last_index());
   const bool done =
       b.last_index() > held_ ? apply_new(b, next.claims) : guarded([&] { rules_.follow(b, true); });
   if (!done || !record_results(b)) return;
@@ -484,6 +485,7 @@ void state_machine::on_tick(const tick& t) {
   if (exit_.on_tick(self_, t)) return fail(shown_.why);
   subscribers_.on_tick(t);
   commits_.on_tick(t);
+  cleaner_.on_tick(t);
   if (results_news_.on_tick(self_, t)) publish();
   if (!expiry_.on_tick(self_, t)) return;
   for (const query& q : queries_.take_expired(self_->clock().now()))
@@ -582,6 +584,25 @@ caf::result<log_hash> state_machine::on_hash_log(const hash_log& m) {
   return caf::delegated<log_hash>{};
 }
 
+// -- erased data ----------------------------------------------------------------------------------
+
+// A blank entry only tells the time, at which keys may expire. What was due at an entry that the
+// machine has on its own disk is unknown.
+bool state_machine::may_erase(const batch& b) const {
+  if (b.kind() != batch_kind::blank || b.last_index() <= stored_) return true;
+  const auto due = options_.hosted->due();
+  return due && due <= b.time();
+}
+
+caf::result<made_clean_snapshot> state_machine::on_make_clean_snapshot(
+    const make_clean_snapshot& m) {
+  // The recorder still has the keys of past handlers, also of reads.
+  for (auto& byte : options_.recorder.access().activity.key) byte.store(0);
+  if (!usable() || applied_ < std::max(held_, options_.beginning.committed))
+    return make_error(raft_errc::busy);
+  return cleaner_.on_request(m);
+}
+
 state_machine_actor::behavior_type state_machine::behavior() {
   return {
       [this](apply& m) { on_apply(m); },
@@ -594,7 +615,7 @@ state_machine_actor::behavior_type state_machine::behavior() {
         digests_.give_up();
         return snapshots_.on_make_snapshot();
       },
-      [](const make_clean_snapshot&) { return made_clean_snapshot{}; },
+      [this](const make_clean_snapshot& m) { return on_make_clean_snapshot(m); },
       [this](const load_snapshot&) { on_load_snapshot(); },
       [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
       [this](const watch_machine&) { return on_watch_machine(); },

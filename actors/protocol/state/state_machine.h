@@ -48,6 +48,7 @@
 #include "actors/protocol/state/query_queue.h"
 #include "actors/protocol/state/snapshot_loader.h"
 #include "actors/protocol/state/snapshot_maker.h"
+#include "actors/protocol/state/state_cleaner.h"
 #include "actors/protocol/state/subscribers.h"
 #include "actors/protocol/state/wrapper_hooks.h"
 
@@ -127,6 +128,10 @@ class state_machine {
   caf::result<entry_slice> on_read_entries(const read_entries& m);
   caf::result<log_hash> on_hash_log(const hash_log& m);
 
+  // -- erased data --
+  bool may_erase(const batch& b) const;
+  caf::result<made_clean_snapshot> on_make_clean_snapshot(const make_clean_snapshot& m);
+
   // -- loading a snapshot, and halting --
   bool usable() const { return state_ == state::usable && !failed_; }
   void on_load_snapshot();
@@ -179,6 +184,7 @@ class state_machine {
   bool answering_ = false;                                            // answer_more is under way
   digest_maker digests_;
   snapshot_maker snapshots_;
+  state_cleaner cleaner_{self_, *options_.hosted, snapshots_, digests_};
   subscribers subscribers_{self_, *options_.node, *options_.hosted, [this] { return usable(); }};
   commit_notifier commits_{self_, *options_.node};
   problem_slot hold_problem_{options_.node->board};

@@ -49,6 +49,7 @@ class watched_groups final : public storage::group_storage {
   bool defers_syncs() const override { return watched_->defers_syncs(); }
   bool wants_checkpoint() const override { return watched_->wants_checkpoint(); }
   absl::Status checkpoint() override { return watched_->checkpoint(); }
+  absl::StatusOr<bool> wipe_journal() override { return watched_->wipe_journal(); }
   usage used() const override { return watched_->used(); }
 
  private:

@@ -44,6 +44,10 @@ class watched_storage final : public storage::log_storage {
   log_index purge_within(byte_count most, log_index last) const override {
     return watched_->purge_within(most, last);
   }
+  absl::StatusOr<bool> remove_purged() override {
+    if (detached_) return present();
+    return watched_->remove_purged();
+  }
   absl::Status reset(const log_tail& to) override;
   absl::Status note_committed(log_index last) override {
     return detached_ ? present() : watched_->note_committed(last);

@@ -34,24 +34,37 @@ exit_code report_index(session& s, node_id who, log_index index, const char* key
                       absl::StrCat("node ", who.value, text, index.value, "\n"));
 }
 
+bool has_erased(const status& before, const status& now) {
+  return now.erased && now.erased >= before.applied;
+}
+
 // Has the node make a snapshot, however long it takes. Returns its last index, or an exit code.
-std::variant<log_index, exit_code> make(session& s, node_id who) {
+std::variant<log_index, exit_code> make(session& s, const snapshot_now& order) {
+  const node_id who = order.who;
   const auto before = status_of_member(s, who);
-  const auto reply = ask_cluster(s, snapshot_now{who});
+  const auto reply = ask_cluster(s, order);
   if (reply && reply->code == raft_errc::none) return reply->at.index;
   if (!reply || reply->code != raft_errc::outcome_unknown) return explain_here(s, reply);
   auto now = status_of_member(s, who);
-  for (progress shown("taking a snapshot"); now && now->making; now = status_of_member(s, who)) {
-    shown.show(now->making.bytes, now->making.size);
+  const auto is_at_work = [&] { return now && (now->making || (order.erases && now->is_erasing)); };
+  for (progress shown("taking a snapshot"); is_at_work(); now = status_of_member(s, who)) {
+    if (now->making) shown.show(now->making.bytes, now->making.size);
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
-  if (before && now && now->snapshot > before->snapshot) return now->snapshot;
-  return explain_here(s, reply);
+  if (!before || !now) return explain_here(s, reply);
+  const bool is_made = order.erases ? has_erased(*before, *now) : now->snapshot > before->snapshot;
+  if (is_made) return now->snapshot;
+  if (!order.erases) return explain_here(s, reply);
+  return say(refused, absl::StrCat("node ", who.value,
+                                   " has not removed erased data; see its log, and try again"));
 }
 
 exit_code on_snapshot(session& s, node_id who) {
-  const auto end = make(s, who);
+  const auto before = status_of_member(s, who);
+  const auto end = make(s, {who, /*erases=*/true});
   if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
+  if (const auto now = status_of_member(s, who); before && now && !has_erased(*before, *now))
+    say(done, "erased data stays on the disk: the order has reached a release before 0.8.0");
   return report_index(s, who, std::get<log_index>(end), "snapshot_index",
                       " has a snapshot up to entry ");
 }
@@ -121,10 +134,10 @@ exit_code back_up(session& s, const std::string& file, file_format format) {
   if (!known) return say(refused, no_status);
   const auto required = required_end(s, *known);
   if (!required.ok()) return say(refused, required.status().message());
-  auto end = make(s, known->id);
+  auto end = make(s, {known->id});
   // A snapshot that was already under way may lack some of that. The next one does not.
   if (const auto* upto = std::get_if<log_index>(&end); upto && *upto < *required)
-    end = make(s, known->id);
+    end = make(s, {known->id});
   if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
   const bool converts = format == file_format::rdb;
   const auto copied =
@@ -159,7 +172,8 @@ std::span<const command> snapshot_commands() {
   static constexpr command all[] = {
       {"backup FILE|-", parse_backup, "writes a backup; - is stdout"},
       {"export FILE", parse_export, "writes the keys to an RDB file of Redis"},
-      {"snapshot ID", with_id<on_snapshot>, "has this node take a snapshot"},
+      {"snapshot ID", with_id<on_snapshot>,
+       "has this node take a snapshot, and remove erased data"},
       {"purge ID INDEX", parse_purge, "has this node purge its log up to INDEX"},
   };
   return all;

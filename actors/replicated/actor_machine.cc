@@ -7,6 +7,7 @@
 #include "actors/protocol/recorder/machine_activity.h"
 #include "actors/replicated/actor_snapshot.h"
 #include "actors/replicated/agreement/actor_format.h"
+#include "actors/replicated/effects/held_page.h"
 #include "actors/replicated/typed_state.h"
 #include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
@@ -86,6 +87,10 @@ void actor_machine::apply_own(const own_entry& entry) {
     apply_idempotent(keyed->window_ms, entry.payload);
   } else if (entry.is<own_request::fail_calls>()) {
     fail_calls(std::string(entry.payload));
+  } else if (const auto* held = entry.as<own_request::cancel_held>()) {
+    const bool is_found =
+        agenda_.is_held() && (agenda_.cancel_timer(held->id) || agenda_.cancel_output(held->id));
+    result_ = result_with(uint64_t{is_found ? 1U : 0U});
   } else {
     library_machine::apply_own(entry);
   }
@@ -226,6 +231,8 @@ log_time actor_machine::due() const {
 std::string actor_machine::answer_own(const own_entry& entry) {
   if (const auto* outputs = entry.as<own_request::outputs>())
     return result_with(agenda_.outputs_after(outputs->after_id));
+  if (const auto* held = entry.as<own_request::held_work>())
+    return result_with(held_page_of_actor(agenda_, held->after_id));
   if (entry.is<own_request::news>())
     return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
   if (entry.is<own_request::failures>()) return result_with(entity_failures());

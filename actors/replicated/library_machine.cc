@@ -61,7 +61,10 @@ void library_machine::begin_new_cluster(log_index last) {
   library_.clock.set_leader({});
 }
 
+// A new cluster's first batch with a time is a core::outage_entry, unless a release before 0.8.0
+// has written it.
 void library_machine::set_leader(leader_id leader, bool follows_outage) {
+  agenda_.decide_hold(follows_outage);
   library_.clock.set_leader(leader);
   if (follows_outage) library_.clock.note_outage();
 }
@@ -106,14 +109,18 @@ void library_machine::apply_one(std::string_view command) {
 
 // A command of an unknown kind gets an empty result.
 void library_machine::apply_own(const own_entry& entry) {
-  if (const auto* refused = entry.as<own_request::refused>())
+  if (const auto* refused = entry.as<own_request::refused>()) {
     result_ = refusal(std::string(entry.payload), refused->ends_with_rollout != 0);
-  else if (entry.is<own_request::decision>())
+  } else if (entry.is<own_request::decision>()) {
     apply_decision(entry.payload);
-  else if (const auto* life = entry.as<own_request::name_life>())
+  } else if (const auto* life = entry.as<own_request::name_life>()) {
     name_life(life->identity, entry.payload);
-  else if (const auto* pause = entry.as<own_request::pause_calls>())
+  } else if (const auto* pause = entry.as<own_request::pause_calls>()) {
     result_ = result_with(agenda_.pause_calls(pause->ms, context_.at));
+  } else if (const auto* hold = entry.as<own_request::set_held>()) {
+    result_ = result_with(uint64_t{agenda_.is_held() ? 1U : 0U});
+    agenda_.set_held(hold->is_on != 0);
+  }
 }
 
 void library_machine::name_life(uint64_t identity, std::string_view payload) {
@@ -271,9 +278,10 @@ program_requirements library_machine::requirements() {
   return needs;
 }
 
+// The calls of a shard stay within its cluster, and its writes need them, so no hold stops them.
 call_batches library_machine::pending_calls(const wanted_calls& asked) {
   call_batches found;
-  if (!agenda_.pauses_calls())
+  if (!agenda_.pauses_calls() && (program_.is_shard || !agenda_.is_held()))
     found = agenda_.calls().oldest(asked, agenda_.lives(), agenda_.now().value);
   found.problem = problem();
   found.takes_late_responses = !found.of_target.empty() && takes_late_responses();

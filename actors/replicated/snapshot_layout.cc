@@ -15,7 +15,7 @@ constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV
                            lives_section = "TROUPEL1", keys_section = "TROUPEI1";
 constexpr char agreed_part[] = "agreed", feed_part[] = "feed notes", agenda_part[] = "agenda",
                pause_part[] = "pause of calls", versions_part[] = "agreed versions",
-               clock_part[] = "served time", release_part[] = "release";
+               clock_part[] = "served time", release_part[] = "release", hold_part[] = "hold";
 
 // The content of the types_section, which release 0.3.0 lacks. Release 0.4.0 lacks the appendix of
 // `program`.
@@ -68,9 +68,11 @@ struct agenda_layout {
     into[agenda_part] = codec::encode(std::tuple(released::hash_of_version(a.required_), a.lives_,
                                                  a.calls_.save_targets(), a.callers_.save_uses()));
     if (a.pauses_calls()) into[pause_part] = codec::encode(a.pause_);
+    if (a.is_held()) into[hold_part] = codec::encode(a.hold_);
   }
   static bool load_appendix(agenda& a, const format_appendix& from) {
-    if (!load_part(from, pause_part, a.pause_)) return false;
+    if (!load_part(from, pause_part, a.pause_) || !load_part(from, hold_part, std::tie(a.hold_)))
+      return false;
     if (!from.contains(agenda_part)) return true;
     type_hash required = 0;
     std::string targets, uses;
@@ -152,10 +154,10 @@ source_ptr with_large_state(const library_state& library, const program_types& t
 }
 
 // Release 0.3.0 cannot skip a section before the stream. So the snapshot gets the types only after
-// the log has an entry that 0.3.0 cannot read either.
+// the log has an entry that 0.3.0 cannot read either, or for a hold.
 source_ptr with_own_stream(const library_state& library, const program_types& types,
                            source_ptr stream) {
-  if (library.asked.required_version() >= cluster_version::envelopes)
+  if (library.asked.required_version() >= cluster_version::envelopes || library.asked.is_held())
     stream = with_types(library, types, std::move(stream));
   return with_agenda(library, std::move(stream));
 }

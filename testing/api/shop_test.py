@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import sqlite3
@@ -284,14 +285,93 @@ class ShopTest(unittest.TestCase):
         self.assertEqual(len(self.payments.charges), 1)
         self.assertNotIn('ann-1', ctl.do(host, 'failures'))
 
-    def test_the_orders_of_the_first_release_open_and_those_under_way_end(self):
-        self.make(1)
+    def restore_first_release(self, count, *flags):
+        """Starts the first of so many hosts."""
+        self.make(count)
         host, self.payments.failure_rate = self.cluster[0], 0
         with tarfile.open('testing/api/shop-0.6.0.tar.xz') as archive:
             archive.extractall(host.directory)
         subprocess.run([nodes.CTL, 'restore', f'{host.directory}/backup', f'{host.directory}/data',
                         f'1=127.0.0.1:{host.raft_port}'], check=True)
+        host.command += flags
+        return host.start()
+
+    @staticmethod
+    def held_charges(host):
+        """By the key of its order: the group and the id of each."""
+        groups = json.loads(ctl.do(host, '--json', 'held'))['groups']
+        return {item['message']['message']['order']: (name, item['id'])
+                for name, group in groups.items() for item in group['items']
+                if item['name'].endswith('/task/charge')}
+
+    def await_held_charges(self, host, *orders):
+        nodes.await_until('the held charges',
+                          lambda: set(self.held_charges(host)) == set(orders), 120)
+        nodes.await_until('the advice', lambda: 'run `ctl release`' in
+                          ctl.run(host.raft_port, 'health')[1], 120)
+        self.assertFalse(self.payments.attempts)
+
+    def test_a_restored_cluster_charges_only_what_an_operator_releases(self):
+        port = nodes.free_ports()
+        first = self.restore_first_release(3, f'--troupe.http-address=127.0.0.1:{port}',
+                                           '--troupe.leader-restore=false')
+        _, second, third = self.cluster
+        for host in second, third:
+            host.start()
+        self.begin_purchase('dan')
+        self.await_held_charges(first, 'bob-1', 'dan-1')
+
+        def page(name):
+            with contextlib.suppress(OSError):
+                with urllib.request.urlopen(f'http://127.0.0.1:{port}/{name}') as response:
+                    return response.read().decode()
+            return ''
+        nodes.await_until('a ready host', lambda: page('readyz'), 120)
+        nodes.await_until('the metric', lambda: re.search(r'\ntroupe_awaiting_release\S* [1-9]',
+                                                          page('metrics')), 120)
+        ctl.do(first, 'may-stop', f'127.0.0.1:{first.raft_port}')
+        first.kill()
+        self.await_held_charges(second, 'bob-1', 'dan-1')
+
+        group, number = self.held_charges(second)['dan-1']
+
+        def cancel():
+            ctl.run(second.raft_port, f'--group={group}', 'cancel-held', str(number))
+            return 'dan-1' not in self.held_charges(second)
+        nodes.await_until('the cancellation', cancel, 120)
+        ctl.do(second, 'release')
+        self.assertNotIn('released', ctl.do(third, 'release'))
+        self.assertEqual(self.insist('/purchase/dan-1/result'), 'payment failed')
+        nodes.await_until('the charge', lambda: self.payments.charges, 120)
+        self.assertEqual([order for order, _ in self.payments.charges.values()], ['bob-1'])
+
+    def test_an_import_and_a_recovery_hold_the_tasks_too(self):
+        old = self.restore_first_release(1)
+        self.begin_purchase('dan')
+        self.await_held_charges(old, 'bob-1', 'dan-1')
+        export = f'{old.directory}/export'
+        ctl.do(old, 'entities', 'freeze')
+        self.assertEqual(ctl.run(old.raft_port, 'entities', 'export', export, timeout=50)[0], 0)
+        old.kill()
+
+        self.make(1)
+        host, self.payments.failure_rate = self.cluster[0].start(), 0
+        ctl.do(host, 'entities')
+        code, _, said = ctl.run(host.raft_port, 'entities', 'import', export, timeout=50)
+        self.assertEqual((code, '`release`' in said), (ctl.DONE, True), said)
+        self.await_held_charges(host, 'bob-1', 'dan-1')
+        ctl.do(host, 'release')
+        nodes.await_until('the charges', lambda: len(self.payments.charges) == 2, 120)
+        ctl.do(host, 'health')
+
+        host.kill()
+        self.assertIn('`ctl release`', ctl.run(0, 'recover', f'{host.directory}/data', '--yes')[1])
         host.start()
+        nodes.await_until('the advice', lambda: 'run `ctl release`' in
+                          ctl.run(host.raft_port, 'health')[1], 120)
+
+    def test_the_orders_of_the_first_release_open_and_those_under_way_end(self):
+        ctl.do(self.restore_first_release(1), 'release')
         self.assertEqual(self.insist('/order/ann-1/view'), 'paid')
         nodes.await_until('the order that was paying',
                           lambda: self.insist('/order/bob-1/view') == 'paid', 120)

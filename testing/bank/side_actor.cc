@@ -2,6 +2,8 @@
 
 #include "actors/node.h"
 #include "actors/operations/join/new_cluster.h"
+#include "actors/replicated/types/own_request.h"
+#include "caf/send.hpp"
 #include "storage/try.h"
 #include "testing/bank/deployment.h"
 
@@ -59,6 +61,10 @@ absl::Status side_actor::begin_life(const backup& from) {
   TROUPE_TRY_LET(const auto node, start_node(cluster_.system(), std::move(o)));
   node_ = node;
   server_ = node.server();
+  if (from)
+    node_->on_cluster_leader_change([to = server_](leader_id, leader_id now) {
+      if (now.node) caf::anon_send(to, propose{{}, only({own_request::set_held{0}})});
+    });
   on_start_(node);
   return absl::OkStatus();
 }

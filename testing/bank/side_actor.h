@@ -21,6 +21,7 @@ class side_actor {
       : cluster_(beside), program_(program), on_start_(std::move(on_start)) {}
 
   // Ends the present life, and begins one from the backup, or with an empty state if that is null.
+  // What a restore holds is released at once.
   absl::Status begin_life(const backup& from);
   void remove();
   backup take_backup() const;

@@ -354,6 +354,7 @@ set(troupe_library_units
     actors/replicated/effects/courier.cc
     actors/replicated/effects/couriers.cc
     actors/replicated/effects/delivery_loop.cc
+    actors/replicated/effects/held_page.cc
     actors/replicated/effects/job_table.cc
     actors/replicated/effects/output_courier.cc
     actors/replicated/effects/timer_format.cc
@@ -553,7 +554,9 @@ set(troupe_ctl_units
   "tools/cmake/without_rdb.cc"
   "tools/ctl/backup/backup.cc
     tools/ctl/backup/snapshot_commands.cc
+    tools/ctl/cluster/actor_requests.cc
     tools/ctl/cluster/call_commands.cc
+    tools/ctl/cluster/hold_commands.cc
     tools/ctl/cluster/leader_commands.cc
     tools/ctl/cluster/machine_commands.cc
     tools/ctl/cluster/member_commands.cc
@@ -1081,6 +1084,7 @@ set(troupe_headers
   "actors/replicated/effects/couriers.h"
   "actors/replicated/effects/delivery_loop.h"
   "actors/replicated/effects/effects.h"
+  "actors/replicated/effects/held_page.h"
   "actors/replicated/effects/job_table.h"
   "actors/replicated/effects/life_table.h"
   "actors/replicated/effects/news_poller.h"

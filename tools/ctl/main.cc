@@ -82,8 +82,8 @@ std::vector<command> all_commands() {
   std::vector<command> all;
   for (const auto group :
        {status_commands(), member_commands(), leader_commands(), snapshot_commands(),
-        machine_commands(), call_commands(), group_commands(), host_commands(), managed_commands(),
-        entity_commands(), kv_commands(), offline_commands()})
+        machine_commands(), call_commands(), hold_commands(), group_commands(), host_commands(),
+        managed_commands(), entity_commands(), kv_commands(), offline_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }
@@ -108,7 +108,7 @@ std::string usage_text() {
   return text +
          "The HOST:PORT of a member may stand for its ID.\n"
          "At a host of groups, health, check, backup DIR, snapshot, versions, upgrade, calls, "
-         "failures and retry-failures without --group are for all groups, "
+         "failures, retry-failures, held and release without --group are for all groups, "
          "and so are verify, recover and restore with a host's directory or backup.\n"
          "Exit codes:\n  most commands: 0 done, 1 refused and nothing changed, 2 usage error, 3 "
          "outcome unknown\n  verify, log:   0 clean, 1 repaired, 2 corrupt, 3 could not be read\n  "

@@ -235,6 +235,17 @@ groups:
             `ctl health` names the target. Start it, or end its calls with `ctl fail-calls`. For outputs,
             look at their receiver.
 
+      - alert: TroupeAwaitingRelease
+        expr: max by (job) (troupe_awaiting_release) > 0
+        for: 2m
+        annotations:
+          cause: >-
+            {{ $labels.job }} was restored, recovered or imported, so it runs no timer or task, and
+            delivers no output or call to another actor.
+          action: >-
+            `ctl held` lists what waits. Cancel what has been done already with `ctl cancel-held`, and
+            run `ctl release`. Leave a copy for staging held while it can reach production's services.
+
       - alert: TroupeDegraded
         expr: troupe_degraded > 0 or troupe_groups_degraded > 0
         for: 10m

@@ -138,6 +138,8 @@ tests:
       - {series: 'troupe_groups_failed{job="a",instance="1"}', values: '0x86 1 0x12'}
       - {series: 'troupe_stalled_deliveries{job="a",instance="1"}', values: '0x86 1x3 0x10'}
       - {series: 'troupe_groups_degraded{job="a",instance="1"}', values: '0x86 1x3 0x10'}
+      - {series: 'troupe_awaiting_release{job="a",instance="1"}', values: '0x86 4x3 0x10'}
+      - {series: 'troupe_awaiting_release{job="b",instance="1"}', values: '4x100'}
       - {series: 'troupe_moves_stuck{job="a",instance="1"}', values: '0x25 9x60 0x14'}
       - {series: 'troupe_moves_stuck{job="b",instance="1"}', values: '9x100'}
       - {series: 'troupe_planner_up{job="a",instance="1"}', values: '1x86 0x3 1x10'}
@@ -160,4 +162,5 @@ tests:
           - {labels: '{alertname="TroupeGroupsWithoutLeader",job="b"}', value: 1}
           - {labels: '{alertname="TroupeGroupsFailed",job="b"}', value: 1}
           - {labels: '{alertname="TroupeDeliveriesStalled",job="b"}', value: 1}
+          - {labels: '{alertname="TroupeAwaitingRelease",job="b"}', value: 1}
           - {labels: '{alertname="TroupeDegraded",job="b"}', value: 1}

@@ -58,7 +58,7 @@ bool attempt_evaluation::begin(const attempt_change& change, attempt_record reco
   const auto at = change.agenda_id;
   const auto progress = *draft_.progress_of(at);
   const bool is_own = record.newest.courier == change.attempt.courier;
-  if (store_.content().is_frozen || progress.due > now_ ||
+  if (store_.content().is_frozen || store_.asked().is_held() || progress.due > now_ ||
       progress.failed_attempts != change.failed_attempts ||
       (is_own && record.newest.number > change.attempt.number) ||
       receipt_.paused.contains(store_.content().tasks.all().at(at).type))

@@ -20,6 +20,10 @@ bool needs_migration(const shard_store& store, type_hash type, const entity_tabl
          !store.program().description().types.retired.contains(type);
 }
 
+bool runs_timers_and_tasks(const shard_store& store) {
+  return !store.content().is_frozen && !store.asked().is_held();
+}
+
 struct outdated_keys {
   std::vector<std::string> keys;
   std::optional<std::string> next;  // where the pass goes on after them
@@ -58,7 +62,7 @@ log_time due_work::due(const shard_store& store) const {
   if (const auto& calls = store.content().set_aside.by_time(); !calls.empty())
     consider(log_time(calls.begin()->first));
   if (store.content().tasks.cancelled() != 0) consider(std::max(now.next(), next_cancelled_));
-  if (store.content().is_frozen) return first;
+  if (!runs_timers_and_tasks(store)) return first;
   const auto& timers = store.asked().timers().by_time();
   if (has_pass(store)) consider(next_pass_);
   if (const auto next = has_pass(store) ? timers.upper_bound(reached_) : timers.begin();
@@ -73,7 +77,7 @@ void due_work::run(outcome_maker& maker, incoming_calls& calls) {
   if (maker.draft().store().content().tasks.cancelled() != 0 &&
       !task_evaluation(maker).respond_to_cancelled())
     next_cancelled_ = maker.draft().now() + entity_write::wait_for_members_ms;
-  if (!maker.draft().store().content().is_frozen) fire_timers(maker);
+  if (runs_timers_and_tasks(maker.draft().store())) fire_timers(maker);
   calls.run_due();
   const auto& store = maker.draft().store();
   const auto outdated = std::ranges::find_if(store.content().tables, [&](const auto& table) {

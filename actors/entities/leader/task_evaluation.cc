@@ -95,12 +95,16 @@ void task_evaluation::forget_doubts(uint64_t agenda_id) {
 }
 
 std::string task_evaluation::fail(std::string_view task_id) {
-  for (const auto& [agenda_id, task] : tasks_.all()) {
-    if (!draft_.is_pending(agenda_id) || store_.pending(agenda_id).from.key != task_id) continue;
-    const auto why = finish(agenda_id, failure_of(agenda_id, call_failed_by_operator));
-    return why ? error_result(why) : result_with(uint64_t{1});
-  }
+  for (const auto& [agenda_id, task] : tasks_.all())
+    if (store_.pending(agenda_id).from.key == task_id) return fail(agenda_id);
   return result_with(uint64_t{0});
+}
+
+std::string task_evaluation::fail(uint64_t agenda_id) {
+  if (!tasks_.all().contains(agenda_id) || !draft_.is_pending(agenda_id))
+    return result_with(uint64_t{0});
+  const auto why = finish(agenda_id, failure_of(agenda_id, call_failed_by_operator));
+  return why ? error_result(why) : result_with(uint64_t{1});
 }
 
 bool task_evaluation::respond_to_cancelled() {

@@ -12,6 +12,22 @@
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
+namespace {
+
+// A timer or a response that waits for its retry is dropped, and a task gets an error.
+std::string cancel_held(outcome_maker& maker, uint64_t agenda_id) {
+  const auto& store = maker.draft().store();
+  if (!store.asked().is_held()) return result_with(uint64_t{0});
+  if (!store.asked().timers().all().contains(agenda_id))
+    return task_evaluation(maker).fail(agenda_id);
+  const auto m = store.pending(agenda_id);
+  if (!maker.draft().is_pending(agenda_id, m)) return result_with(uint64_t{0});
+  maker.add_outcome(
+      {.entity = m.to, .event = event_end{m.is(entity_message::kind::timer), m.id, agenda_id}});
+  return result_with(uint64_t{1});
+}
+
+}  // namespace
 
 // Those of one evaluation.
 struct shard_evaluator::evaluations {
@@ -100,6 +116,8 @@ void shard_evaluator::add_replacement(evaluations& p, std::string_view command, 
 std::optional<std::string> shard_evaluator::evaluate_own(evaluations& p, const own_entry& entry) {
   if (const auto what = shard_request_in(entry)) return evaluate_command(p, *what, entry);
   if (const auto* pause = entry.as<own_request::pause_calls>()) p.messages.on_pause(pause->ms != 0);
+  if (const auto* held = entry.as<own_request::cancel_held>())
+    return cancel_held(p.maker, held->id);
   if (entry.is<own_request::fail_calls>())
     return error_result(make_error(
         raft_errc::invalid, "only its target can fail a call of an entity; use a newer ctl"));

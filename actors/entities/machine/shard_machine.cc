@@ -98,7 +98,8 @@ void shard_machine::set_clock(log_time now) {
 std::string shard_machine::problem() const { return problem_of(store_); }
 
 std::string shard_machine::answer_own(const own_entry& entry) {
-  if (entry.is<own_request::other, own_request::failures>()) return answer_query(store_, entry);
+  if (entry.is<own_request::other, own_request::failures, own_request::held_work>())
+    return answer_query(store_, entry);
   if (!entry.is<own_request::requirements>()) return library_machine::answer_own(entry);
   auto needs = requirements();
   if (library_.agreed)

@@ -18,7 +18,7 @@ std::string due_tasks(const shard_store& store, const wanted_tasks& asked) {
         task == tasks.all().end() || task->second.progress.due == task_progress::cancelled)
       found.gone.insert(agenda_id);
   for (auto [type, left] : asked.wanted) {
-    if (!tasks.by_type().contains(type)) continue;
+    if (!tasks.by_type().contains(type) || store.asked().is_held()) continue;
     size_t bytes = 0;
     for (const auto& [due, agenda_id] : tasks.by_type().at(type)) {
       if (left == 0 || bytes >= full_batch || due > now) break;

@@ -63,6 +63,7 @@ entity_message& shard_program::add_message(type_hash id, entity_message::kind wh
   if (what == kind::read || what == kind::write) builder_.set_is_read(id, what == kind::read);
   const auto schema = codec::schema::parse(description_.types.messages.at(id).schema);
   if (what == kind::response) description_.unhandled_responses.insert(id);
+  description_.has_background_work |= what == kind::timer || what == kind::task;
   // The requests of an entity are added before its timers.
   const auto twin =
       what == kind::timer ? id_of_name(absl::StrReplaceAll(name_of(id), {{"/timer/", "/"}})) : 0;

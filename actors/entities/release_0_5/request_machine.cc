@@ -49,7 +49,8 @@ std::pair<library_state, shard_content> request_machine::hand_over() {
 std::string request_machine::answer_own(const own_entry& entry) {
   using enum shard_request;
   const auto what = shard_request_in(entry);
-  if (what == entity || what == due_tasks || what == tasks || entry.is<own_request::failures>())
+  if (what == entity || what == due_tasks || what == tasks ||
+      entry.is<own_request::failures, own_request::held_work>())
     return answer_query(store_, entry);
   if (what) return error_result(make_error(raft_errc::not_ready, requires_outcomes));
   return actor_machine::answer_own(entry);
@@ -59,7 +60,7 @@ command_format::filter without_shard_commands(command_format::filter filter) {
   return [filter = std::move(filter)](frames_view commands) -> std::optional<frames> {
     const auto is_refused = [](std::string_view command) {
       const auto own = own_entry_in(command);
-      return own && is_shard_command(*own);
+      return own && (is_shard_command(*own) || own->is<own_request::cancel_held>());
     };
     if (std::none_of(commands.begin(), commands.end(), is_refused)) return filter(commands);
     const auto refusal = bytes_of({own_request::refused{}, requires_outcomes});

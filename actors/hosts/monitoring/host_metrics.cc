@@ -20,7 +20,7 @@ using group_metrics = std::map<std::string, judged_metrics>;
 
 struct replicas {
   group_metrics all;
-  uint64_t stalled_deliveries = 0;
+  uint64_t stalled_deliveries = 0, awaiting_release = 0;
 };
 
 replicas metrics_of(const group_host& host) {
@@ -29,6 +29,7 @@ replicas metrics_of(const group_host& host) {
     const auto replica = host.find(g.name);
     found.all[g.name] = {replica.ok() ? replica->metrics() : metrics(), g.state};
     if (replica.ok()) found.stalled_deliveries += replica->board()->measured().stalled_deliveries;
+    if (replica.ok() && replica->board()->measured().awaits_release) ++found.awaiting_release;
   }
   return found;
 }
@@ -116,12 +117,14 @@ void add_each(const group_metrics& all, exposition& to) {
 }  // namespace
 
 void add_host_metrics(const group_host& host, group_series series, exposition& to) {
-  const auto [all, stalled_deliveries] = metrics_of(host);
+  const auto [all, stalled_deliveries, awaiting_release] = metrics_of(host);
   add_counts(all, to);
   to.gauge(
       "troupe_stalled_deliveries",
       "Targets of calls and receivers of outputs that this host's leaders do not get through to.",
       stalled_deliveries);
+  to.gauge("troupe_awaiting_release",
+           "Replicas whose timers, tasks and deliveries wait for `ctl release`.", awaiting_release);
   add_entity_memory(all, to);
   if (const auto entities = host_vitals::entities_of(host)) entities->add_metrics(to);
   add_host(host, to);

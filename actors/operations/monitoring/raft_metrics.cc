@@ -153,6 +153,8 @@ void add_raft_metrics(const metrics& m, const measurements& counted, instant now
   to.gauge("troupe_stalled_deliveries",
            "Targets of calls and receivers of outputs that this leader does not get through to.",
            counted.stalled_deliveries);
+  to.gauge("troupe_awaiting_release", "1 while timers and deliveries wait for `ctl release`.",
+           counted.awaits_release.load());
 }
 
 void add_node_info(node_id id, exposition& to, std::string_view machine, std::string_view commit) {

@@ -86,8 +86,11 @@ void leader::begin() {
   self_->send(node().store, watch_news{});
   follow(std::exchange(options_.peers, {}));  // a handle that is kept would keep its link open
   // A sole member resumes leading under its old id, so nothing else in the log shows its restart.
-  // Only the library's machines ask for that, and they all have a format.
-  if (options_.tail.last.leader == options_.elected.leader && node().format != nullptr)
+  // After a restore the log has no time yet, and this entry makes the machine hold its timers.
+  // Only the library's machines ask for either, and they all have a format.
+  const bool resumes = options_.tail.last.leader == options_.elected.leader;
+  const bool follows_restore = options_.log.purged() && !options_.clock.runs();
+  if ((resumes || follows_restore) && node().format != nullptr)
     write_entry(batch_kind::blank, core::outage_entry);
   // Entries of earlier leaders are not committed by counting, but by this one (thesis 3.6.2).
   if (!members_.write_first_entry() && uncommitted_.empty()) write_entry(batch_kind::blank, {});

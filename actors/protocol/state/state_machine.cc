@@ -141,7 +141,19 @@ void state_machine::on_server_news(const server_news& m) {
   snapshots_.on_server_news(m);
 }
 
+// A replay passes through holds that have been released since.
+void state_machine::show_hold() {
+  const bool is_held = usable() && applied_ >= judged_from_ && hooks_.awaits_release();
+  auto& shown = options_.node->board->measured().awaits_release;
+  if (shown.load(std::memory_order_relaxed) == is_held) return;
+  shown = is_held;
+  hold_problem_.set(is_held ? "timers, tasks and deliveries are held after a restore or import: "
+                              "see `ctl held`, then run `ctl release`"
+                            : "");
+}
+
 void state_machine::publish() {
+  show_hold();
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
   options_.node->facts->machine.last_applied.store(snapshots_.position().last.last);
   const auto unreadable = usable() ? hooks_.unreadable_up_to() : log_index();

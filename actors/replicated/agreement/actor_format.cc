@@ -88,6 +88,9 @@ std::string_view actor_format::privileged_command(std::string_view command) cons
   if (own->is<own_request::fail_calls>()) return "fail-calls";
   if (own->is<own_request::pause_calls>()) return "a pause of calls";
   if (own->is<own_request::failures>()) return "failures";
+  if (own->is<own_request::held_work>()) return "held";
+  if (own->is<own_request::cancel_held>()) return "cancel-held";
+  if (own->is<own_request::set_held>()) return "a hold or release";
   const bool is_of_courier =
       own->is<own_request::responses, own_request::acknowledge, own_request::name_life,
               own_request::outputs, own_request::pending_calls>();

@@ -15,10 +15,16 @@ uint64_t agenda::add_output(std::string entry) {
   return last_id_;
 }
 
+bool agenda::cancel_output(uint64_t id) {
+  const auto cancelled = outputs_.extract(id);
+  if (cancelled) output_bytes_ -= cost_(cancelled.mapped());
+  return !cancelled.empty();
+}
+
 output_batch agenda::outputs_after(uint64_t id) const {
   constexpr size_t enough = 64 << 10;
   auto it = outputs_.upper_bound(id);
-  if (it == outputs_.end()) return {};
+  if (it == outputs_.end() || is_held()) return {};
   output_batch batch{lives_.request(now_), lives_.identity_of(it->first)};
   for (size_t bytes = 0; it != outputs_.end() && bytes < enough; ++it) {
     if (lives_.identity_of(it->first) != batch.life) break;
@@ -50,6 +56,7 @@ void agenda::begin_life(uint64_t last) {
   last_id_ = last_id_ < least_spread_id ? std::max(last_id_, last) : last_id_ + last;
   clients_.raise_version(last);
   pause_ = {};
+  hold_ = hold_state::undecided;
 }
 
 // The ids stay below 2^63, since programs may keep them in signed numbers.
@@ -101,7 +108,7 @@ void agenda::set_time(log_time now) {
 }
 
 log_time agenda::timer_due() const {
-  return log_time(holds_timers_back() ? 0 : timers_.first_due());
+  return log_time(is_held() || holds_timers_back() ? 0 : timers_.first_due());
 }
 
 log_time agenda::due() const {

@@ -47,6 +47,9 @@ cluster_version own_entry::needed_version() const {
   if (is<own_request::calls, own_request::responses>()) return cluster_version::envelopes;
   if (is<own_request::name_life, own_request::fail_calls, own_request::pause_calls>())
     return cluster_version::lives;
+  // A restored cluster is held at any version, so its release needs none.
+  if (const auto* hold = as<own_request::set_held>(); hold != nullptr && hold->is_on != 0)
+    return cluster_version::held_imports;
   return is<own_request::idempotent>() ? cluster_version::outcomes : cluster_version::none;
 }
 

@@ -35,6 +35,10 @@ TEST(own_request_test, each_request_has_the_bytes_that_the_releases_wrote) {
       {{r::pause_calls{7}, "", cluster_version::lives}, "e7030000001107"},
       {{r::failures{}}, "e7000000001500"},
       {{r::idempotent{7}, "", cluster_version::outcomes}, "e7030000001907"},
+      {{r::held_work{7}}, "e7000000003207"},
+      {{r::set_held{0}}, "e7000000003300"},
+      {{r::set_held{1}, "", cluster_version::held_imports}, "e7030000003301"},
+      {{r::cancel_held{7}}, "e7000000003407"},
       {{r::other{36, 1}}, "e7000000002401"},
   };
   for (const auto& [entry, hex] : released) {

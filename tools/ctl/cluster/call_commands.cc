@@ -6,53 +6,12 @@
 #include "actors/entities/program/shard_requests.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/replicated/types/program_types.h"
+#include "tools/ctl/cluster/actor_requests.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 
 namespace troupe::tools {
 namespace {
-
-// Each command begins with this, since any other machine would take the library's entries for
-// commands of its own.
-absl::StatusOr<program_types> types_of_actor(session& s) {
-  const auto leader = ask_until(
-      s, [&] { return status_of_leader(s); }, [](const auto& found) { return found.has_value(); });
-  if (!leader) return absl::UnavailableError(no_status);
-  auto types = program_types::parse(leader->machine.description);
-  if (!types) return absl::FailedPreconditionError("the cluster runs no replicated actor");
-  if (types->supported < cluster_version::lives)
-    return absl::FailedPreconditionError(unknown_request);
-  return *std::move(types);
-}
-
-template <class Result>
-absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
-  const auto answer = ask_for_outcome(s, read{{}, only(query)});
-  if (answer && answer->code == raft_errc::not_allowed)
-    return absl::PermissionDeniedError("only an operator's certificate may do that");
-  if (!answer || answer->results.empty())
-    return absl::UnavailableError("no leader answered in time");
-  if (auto value = value_in_result<Result>(*answer->results.begin())) return *std::move(value);
-  return absl::FailedPreconditionError(unknown_request);
-}
-
-// Proposes a request whose result is a count. `listing` is the command that shows its effect.
-command_result write_to_actor(session& s, const own_entry& request, const char* listing,
-                              const char* if_unknown,
-                              const std::function<command_result(uint64_t)>& on_count) {
-  const auto answer = ask_for_outcome(s, propose{{}, only(request)});
-  if (!answer || answer->code == raft_errc::outcome_unknown)
-    return say(unknown,
-               absl::StrCat("no answer; the command may or may not take effect. Check with `",
-                            listing, "`"));
-  if (answer->results.empty())
-    return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
-  const auto result = *answer->results.begin();
-  const auto count = value_in_result<uint64_t>(result);
-  if (count.value_or(0) == 0) discount_last_step();
-  if (count) return on_count(*count);
-  return say(refused, result.empty() ? if_unknown : to_text(error_in(result)));
-}
 
 command_result list_calls(session& s) {
   TROUPE_TRY(types_of_actor(s).status());

@@ -83,6 +83,7 @@ std::span<const command> leader_commands();
 std::span<const command> snapshot_commands();
 std::span<const command> machine_commands();
 std::span<const command> call_commands();
+std::span<const command> hold_commands();
 std::span<const command> entity_commands();
 std::span<const command> kv_commands();
 std::span<const command> offline_commands();

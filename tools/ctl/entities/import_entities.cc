@@ -154,7 +154,8 @@ class import_pass {
 }  // namespace
 
 // A timer or task could create an entity that is still to come, and a write could find one
-// without its rows. So those wait for the end.
+// without its rows. So those wait for the end. The old cluster may have run the file's timers and
+// tasks since the export, so they also wait for a release, as those of a backup do.
 command_result import_entities(const std::string& file, shard_set& shards, const choices& chosen) {
   TROUPE_TRY_LET(const auto before, shards.summaries());
   import_pass check(shards, entity_detail::for_shard(entity_detail::shard_request::check_import)),
@@ -170,8 +171,11 @@ command_result import_entities(const std::string& file, shard_set& shards, const
                             check.has_effects() ? "run the file's timers and tasks"
                                                 : "erased the file's rows",
                             " already; to import them anyway, run `entities freeze` first"));
+  if (check.has_effects()) TROUPE_TRY(shards.hold());
   auto written = needs_freeze ? shards.set_frozen(true) : absl::OkStatus();
   if (written.ok()) written = write.run(file, "imports");
+  if (check.has_effects())
+    say(done, "all timers and tasks wait until `release`; `held` lists them");
   if (was_frozen || (freezes && !written.ok()))
     say(done, "the entities stay frozen until `entities thaw`");
   if (!written.ok())

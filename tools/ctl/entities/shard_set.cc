@@ -10,7 +10,9 @@
 namespace troupe::tools {
 namespace {
 
-using entity_detail::is_shard_command;
+bool changes_shard(const own_entry& request) {
+  return entity_detail::is_shard_command(request) || request.is<own_request::set_held>();
+}
 
 }  // namespace
 
@@ -37,8 +39,8 @@ std::optional<outcome> shard_set::attempt(size_t shard, const own_entry& request
     if (auto opened = session_at(*given_, found_, name); opened.ok())
       at.emplace(*std::move(opened));
   if (!at) return std::nullopt;
-  return is_shard_command(request) ? ask_for_outcome(*at, propose{{}, only(request)})
-                                   : ask_for_outcome(*at, read{{}, only(request)});
+  return changes_shard(request) ? ask_for_outcome(*at, propose{{}, only(request)})
+                                : ask_for_outcome(*at, read{{}, only(request)});
 }
 
 // The host that ctl has asked so far may be the one that has failed.
@@ -84,7 +86,7 @@ absl::StatusOr<std::string> shard_set::result_of(size_t shard, const own_entry& 
   }
   const auto why = name + (has_leader() ? " gives no result: " + std::string(to_string(code))
                                         : " has no leader");
-  return is_shard_command(request) ? absl::DeadlineExceededError(why) : absl::UnavailableError(why);
+  return changes_shard(request) ? absl::DeadlineExceededError(why) : absl::UnavailableError(why);
 }
 
 }  // namespace troupe::tools

@@ -58,6 +58,7 @@ class shard_set {
                {entity_detail::for_shard(entity_detail::shard_request::freeze, is_on ? 1U : 0U)})
         .second;
   }
+  absl::Status hold() { return ask_all<uint64_t>({own_request::set_held{1}}).second; }
 
  private:
   shard_set(session& s, all_groups found, size_t count)

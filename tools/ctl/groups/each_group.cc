@@ -124,7 +124,7 @@ absl::StatusOr<action> action_for_all_groups(words line, action act) {
   group_choice choice;
   if (name == "snapshot")
     choice.host = parse_id(line[1]).value_or(node_id());
-  else if (name == "calls")
+  else if (name == "calls" || name == "held" || name == "release")
     choice.wanted = kinds::actors;
   else if (name == "failures" || name == "retry-failures")
     choice.wanted = kinds::shards;

@@ -34,7 +34,8 @@ build_last_release() (
 check_upgrade() {
   build_last_release "$scratch/older" &&
     tools/bazel test --keep_going --test_env=TROUPE_OLDER="$scratch/older" //testing/bank:office_test \
-      //testing/bank:wallets_test //testing/process:upgrade_test //tools/examples:hosts_upgrade_test
+      //testing/bank:wallets_test //testing/bank:closed_port_test //testing/process:upgrade_test \
+      //testing/process:secret_test //tools/examples:hosts_upgrade_test
 }
 
 # Instrumented and unoptimised tests need several times the CPU. So fewer of them run at a time, and the

@@ -128,8 +128,9 @@ void channel::on_data(const caf::io::new_data_msg& m) {
 
 void channel::on_closed() {
   if (accepted_ || encryption_.begun()) return end("the connection was lost");
-  end(absl::StrCat("it closed the connection without a handshake: does it ",
-                   encryption_.on() ? "speak" : "want", " TLS?"));
+  end(absl::StrCat(
+      "it closed the connection without a handshake: does it ",
+      encryption_.on() ? "speak TLS?" : "want TLS? Give this side the secret, or a certificate"));
 }
 
 // Each side sends one handshake. The one who has connected speaks first.
@@ -184,6 +185,7 @@ std::string channel::objection_to(const hello& theirs) const {
   const auto is_peer = [this](const std::string& name) { return encryption_.peer_is(name); };
   if (!allowed.empty() && std::ranges::none_of(allowed, is_peer))
     return "the certificate has none of the names that may use the raft port";
+  if (encryption_.peer_has_secret()) return {};
   const auto address = here.address_of(theirs.from);
   const auto name = here.security.name_at(address);
   if (address.empty() || encryption_.peer_is(name)) return {};

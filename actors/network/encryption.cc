@@ -8,7 +8,7 @@
 namespace troupe {
 
 std::string security::own_fault(const std::string& address) const {
-  if (!tls) return {};
+  if (!tls || tls->files().certificate.empty()) return {};
   const auto is_own = [this](const std::string& allowed) { return tls->is_for(allowed); };
   if (!allowed_names.empty() && std::ranges::none_of(allowed_names, is_own))
     return "it has none of the allowed names";

@@ -116,8 +116,8 @@ absl::Status check_network(caf::actor_system& system, const network_options& net
                                       "network: a shared port and find_peer need CAF's middleman");
   if (has_tls)
     return absl::InvalidArgumentError(
-        "tls: CAF's middleman takes the certificates of its OpenSSL module; configure that, and "
-        "choose the network middleman-tls");
+        "tls: CAF's middleman takes no secret, and only the certificates of its OpenSSL module; "
+        "configure that, and choose the network middleman-tls");
   if (compat::middleman_actor_of(system, network.kind == network_kind::middleman_tls))
     return absl::OkStatus();
   return absl::FailedPreconditionError(

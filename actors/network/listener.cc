@@ -1,8 +1,12 @@
 #include "actors/network/listener.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "actors/network/certificate_watcher.h"
+#include "actors/network/closed_port.h"
 #include "actors/network/greeter.h"
+#include "actors/network/loopback.h"
 #include "actors/network/sockets.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "caf/actor_system.hpp"
@@ -64,6 +68,10 @@ absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
                                 std::shared_ptr<const network_identity> here) {
   TROUPE_TRY_LET(auto doors, open_doormen(system, at));
   const auto port = doors.front()->port();
+  // A name may resolve to other addresses than it did for check_raft_port.
+  const auto is_local = [](const auto& door) { return is_loopback(door->addr()); };
+  if (needs_loopback(here->security) && !std::ranges::all_of(doors, is_local))
+    return refusal_of_open_port(at, network_kind::troupe);
   caf::actor_config config{&system.middleman().backend()};
   system.spawn_class<listener, caf::no_spawn_options>(
       config, listener::options{std::move(doors), std::move(here)});
@@ -73,6 +81,7 @@ absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
 absl::StatusOr<uint16_t> accept_connections(caf::actor_system& system, const endpoint& at,
                                             network_identity here, const network_options& network) {
   TROUPE_TRY(check_network(system, network, here.security.tls != nullptr));
+  TROUPE_TRY(check_raft_port(system, at, here.security, network));
   constexpr size_t max_name_bytes = 128;
   if (network.cluster_name.size() > max_name_bytes)
     return absl::InvalidArgumentError("cluster-name: has at most 128 bytes");

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/network/tls/pinned_files.h"
+#include "actors/network/tls/renewal_warning.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "actors/protocol/messages/messages.h"
 #include "actors/protocol/messages/placement.h"
@@ -75,9 +76,9 @@ class openssl_file_watcher {
   // Handshakes fail during a renewal, so it begins only when the middleman is not blocked.
   void on_tick() {
     const auto is_due = prepare_renewal();
-    const bool is_news = std::exchange(last_status_, is_due.status()) != is_due.status();
-    if (is_news && !is_due.ok())
-      TROUPE_EVENT(warn) << "the old certificate stays in use: " << is_due.status().message();
+    const auto fault = is_due.ok() ? files_->fault() : is_due.status();
+    const bool is_news = std::exchange(last_status_, fault) != fault;
+    if (is_news && !fault.ok()) TROUPE_EVENT(warn) << renewal_warning(fault);
     if (is_due.value_or(false))
       after_readers(&openssl_file_watcher::begin_renewal);
     else
@@ -99,7 +100,7 @@ class openssl_file_watcher {
 
   void finish_renewal() {
     files_->finish_renewal();
-    TROUPE_EVENT(info) << "new certificates are in use on CAF's middleman";
+    if (last_status_.ok()) TROUPE_EVENT(info) << "new certificates are in use on CAF's middleman";
     check_later();
   }
 

@@ -100,8 +100,9 @@ caf::message refusal_for(const caf::message& request, const std::string& why) {
 }  // namespace
 
 absl::Status check_roles(const security& how) {
-  if (!how.tls || how.insecure)
-    return absl::InvalidArgumentError("roles need a certificate, and allow no plaintext");
+  if (!how.tls || how.insecure || !how.tls->files().secret_file.empty())
+    return absl::InvalidArgumentError(
+        "roles need a certificate, and allow no secret and no plaintext");
   if (std::ranges::none_of(how.roles.members,
                            [&](const auto& name) { return how.tls->is_for(name); }))
     return absl::InvalidArgumentError("must have a name of this node's own certificate");

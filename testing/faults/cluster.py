@@ -14,7 +14,8 @@ DEADLINE_SECONDS = 60 * nodes.ALLOWANCE
 
 _CLIENT_PORT = 6371
 # A node refuses commands before a fault ends, and one that was away for long needs a snapshot.
-_FLAGS = (*nodes.TIMING, '--retry_timeout=1s', '--snapshot_after_entries=100', '--keep_entries=20')
+_FLAGS = (*nodes.TIMING, '--retry_timeout=1s', '--snapshot_after_entries=100', '--keep_entries=20',
+          '--insecure_raft_port')
 
 
 def _raft_address(host: int) -> str:

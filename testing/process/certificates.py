@@ -1,6 +1,7 @@
-"""Authorities and certificates of a test's own, and the flags and clients that use them."""
+"""Authorities, certificates and secrets for one test, and the flags and clients that use them."""
 
 import os
+import secrets
 import shutil
 import ssl
 import subprocess
@@ -16,6 +17,20 @@ def make(*names: str) -> str:
     directory = nodes.make_dir()
     subprocess.run([_MAKE, directory, *names], check=True)
     return directory
+
+
+def secret_file(*lines: str) -> str:
+    """Returns a new file with these secrets, or with a random one."""
+    path = f'{nodes.make_dir()}/secret'
+    put_secrets(path, *(lines or [secrets.token_hex(32)]))
+    return path
+
+
+def put_secrets(path: str, *lines: str) -> None:
+    """Replaces the file at once, so that a busy machine cannot leave it empty for a while."""
+    with open(f'{path}.new', 'w', encoding='ascii') as file:
+        file.writelines(f'{line}\n' for line in lines)
+    os.rename(f'{path}.new', path)
 
 
 def flags(directory: str, name: str = 'node', prefix: str = 'tls') -> tuple[str, str, str]:

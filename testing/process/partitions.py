@@ -119,7 +119,7 @@ def cluster(test: unittest.TestCase, count: int,
     members = ','.join(f'{i}={address(i)}:7101' for i in range(1, count + 1))
     found = []
     for i in range(1, count + 1):
-        node = nodes.Node([f'--id={i}', f'--cluster={members}',
+        node = nodes.Node([f'--id={i}', f'--cluster={members}', '--insecure_raft_port',
                            f'--client_address={address(i)}:6371', *timing], 6371)
         node.host = address(i)
         node.wrapper = ('ip', 'netns', 'exec', f'host{i}')

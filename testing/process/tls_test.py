@@ -13,14 +13,15 @@ class TlsTest(unittest.TestCase):
 
     def restart(self, node, *tls):
         self.assertEqual(node.stop()[0], 0, node.log())
-        node.flags = [f for f in node.flags if not f.startswith('--tls')] + list(tls)
+        node.flags = [f for f in node.flags if not f.startswith(('--tls', '--insecure'))]
+        node.flags += tls
         node.start()
 
     def test_a_cluster_moves_to_tls_while_it_serves(self):
         cluster = nodes.three_nodes(self)
         running = load.Load('moving', cluster)
         # First all learn to speak both, then none speaks without TLS any more.
-        for more in (['--tls_allow_plaintext'], []):
+        for more in (['--insecure_raft_port'], []):
             for node in cluster:
                 self.restart(node, *certificates.flags(self.files), *more)
                 last = nodes.await_leader(cluster).status()['last_log_index']
@@ -108,7 +109,8 @@ class TlsTest(unittest.TestCase):
         # ctl has a certificate of the new authority only, and connects anew.
         nodes.await_until('it is let in', lambda: ctl.run(
             leader.raft_port, *certificates.flags(newer, 'operator'), 'leader')[0] == ctl.DONE)
-        self.assertEqual(leader.call('SET', 'k', 'v'), 'OK')
+        # The connections between the nodes end with the old authority.
+        ctl.do(leader, *certificates.flags(newer, 'operator'), 'put', 'k', 'v')
 
     def test_what_was_said_on_one_connection_is_worth_nothing_on_another(self):
         cluster = nodes.three_nodes(self, *certificates.flags(self.files))

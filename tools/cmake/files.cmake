@@ -153,6 +153,7 @@ set(troupe_library_units
     actors/network/basp.cc
     actors/network/certificate_watcher.cc
     actors/network/channel.cc
+    actors/network/closed_port.cc
     actors/network/dialer.cc
     actors/network/encryption.cc
     actors/network/frame_reader.cc
@@ -174,10 +175,12 @@ set(troupe_library_units
     actors/network/versions.cc"
   "actors/network/tls/caf_module.cc
     actors/network/tls/certificates.cc
+    actors/network/tls/credentials.cc
     actors/network/tls/faults.cc
     actors/network/tls/hello_guard.cc
     actors/network/tls/pem_files.cc
     actors/network/tls/pinned_files.cc
+    actors/network/tls/secrets.cc
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
   "actors/network/transport/callee.cc
@@ -820,6 +823,7 @@ set(troupe_headers
   "actors/network/basp_bytes.h"
   "actors/network/certificate_watcher.h"
   "actors/network/channel.h"
+  "actors/network/closed_port.h"
   "actors/network/dialer.h"
   "actors/network/encryption.h"
   "actors/network/frame_reader.h"
@@ -844,6 +848,8 @@ set(troupe_headers
   "actors/network/tls/hello_guard.h"
   "actors/network/tls/pem_files.h"
   "actors/network/tls/pinned_files.h"
+  "actors/network/tls/renewal_warning.h"
+  "actors/network/tls/secrets.h"
   "actors/network/tls/tls.h"
   "actors/network/transport/connections.h"
   "actors/network/transport/envelope.h"

@@ -41,6 +41,8 @@ ABSL_FLAG(std::string, network, "troupe",
 ABSL_FLAG(std::string, app_identifier, "",
           "on CAF's middleman: one of the program's middleman.app-identifiers, if ctl cannot read "
           "them at --node");
+ABSL_FLAG(troupe::tools::path, secret_file, {},
+          "file with the cluster's secret, as the nodes have it");
 ABSL_FLAG(troupe::tools::path, tls_cert, {},
           "PEM file with the operator's certificate, for nodes with TLS");
 ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
@@ -224,7 +226,7 @@ command_result run_ctl(int argc, char** argv) {
   if (const auto* run = std::get_if<offline_action>(&given.run)) return (*run)(arguments, chosen);
   TROUPE_TRY(check_arguments(given, line));
   const tls_files files{absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
-                        absl::GetFlag(FLAGS_tls_ca).text};
+                        absl::GetFlag(FLAGS_tls_ca).text, absl::GetFlag(FLAGS_secret_file).text};
   TROUPE_TRY_LET(const auto tls,
                  read_tls(files, absl::GetFlag(FLAGS_tls_name), /*insecure=*/false));
   TROUPE_TRY_LET(auto network, read_network(absl::GetFlag(FLAGS_network), files, tls));

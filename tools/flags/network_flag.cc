@@ -25,6 +25,8 @@ absl::StatusOr<chosen_network> read_network(const std::string& name, const tls_f
   };
   const auto kind = parse_network(name);
   if (!kind) return wrong("must be troupe, middleman or middleman-tls");
+  if (kind != network_kind::troupe && !files.secret_file.empty())
+    return wrong("with --secret_file it must be troupe; CAF's middleman needs certificates");
   if (kind == network_kind::middleman && how.tls)
     return wrong("with --tls_cert it must be troupe or middleman-tls");
   if (kind == network_kind::middleman_tls) {

@@ -17,7 +17,8 @@ struct chosen_network {
   void configure(caf::actor_system_config& config) const;
   // What is left of the flags --tls_… for Troupe's own connections.
   security own_security(const security& of_flags) const {
-    return options.is_middleman() ? security{.roles = of_flags.roles} : of_flags;
+    return options.is_middleman() ? security{.insecure = of_flags.insecure, .roles = of_flags.roles}
+                                  : of_flags;
   }
 };
 

@@ -16,7 +16,9 @@ absl::StatusOr<std::shared_ptr<tls_settings>> load_tls(const std::string& prefix
                                                              {flag("key"), files.key}};
   if (!anybody || !files.authorities.empty()) needed.emplace_back(flag("ca"), files.authorities);
   const auto given = [](const auto& f) { return !f.second.empty(); };
-  if (std::ranges::none_of(needed, given)) return nullptr;
+  if (std::ranges::none_of(needed, given)) needed.clear();
+  if (!files.secret_file.empty()) needed.emplace_back("--secret_file", files.secret_file);
+  if (needed.empty()) return nullptr;
   for (const auto& [name, file] : needed)
     if (file.empty())
       return absl::InvalidArgumentError(
@@ -35,10 +37,8 @@ absl::StatusOr<std::shared_ptr<tls_settings>> load_tls(const std::string& prefix
 absl::StatusOr<security> read_tls(const tls_files& files, const std::string& name, bool insecure) {
   auto settings = load_tls("tls", files, /*anybody=*/false);
   if (!settings.ok()) return settings.status();
-  if (*settings == nullptr && !name.empty())
+  if (files.certificate.empty() && !name.empty())
     return absl::InvalidArgumentError("--tls_name: needs --tls_cert");
-  if (*settings == nullptr && insecure)
-    return absl::InvalidArgumentError("--tls_allow_plaintext: needs --tls_cert");
   return security{*std::move(settings), name, insecure};
 }
 

@@ -1,5 +1,5 @@
-// The flags that name certificates: --tls_cert, --tls_key and --tls_ca, the same for a node and for
-// ctl, and a node's --client_tls_cert and so on.
+// The flags that name credentials: --secret_file, --tls_cert, --tls_key and --tls_ca, the same for
+// a node and for ctl, and a node's --client_tls_cert and so on.
 #pragma once
 
 #include <memory>

@@ -27,7 +27,9 @@ absl::StatusOr<security> read_raft_security(const member_options& given) {
   auto how = read_tls(given.tls, given.tls_name, given.insecure_raft_port);
   const auto& names = given.tls_allowed_names;
   if (!how.ok() || names.empty()) return how;
-  if (!how->tls) return absl::InvalidArgumentError("--tls_allowed_names: needs --tls_cert");
+  if (!how->tls || !given.tls.secret_file.empty())
+    return absl::InvalidArgumentError(
+        "--tls_allowed_names: needs --tls_cert, and does not go with --secret_file");
   how->allowed_names = split_list(names);
   if (how->allowed_names.empty())
     return absl::InvalidArgumentError("--tls_allowed_names: has no name");

@@ -48,9 +48,7 @@ void warn_of_expiry(const access& tls, expiry_warnings& warnings) {
 void warn_of_strangers(const node_flags& n) {
   const auto open_to_all = absl::StrCat("whoever reaches ", n.listen_address.host, ":",
                                         n.listen_address.port, " may read and change everything");
-  if (!n.access.nodes.tls && listens_beyond_loopback(n.listen_address))
-    warn(n, "NO TLS: " + open_to_all + "; see --tls_cert");
-  if (n.access.nodes.insecure) warn(n, "--tls_allow_plaintext: " + open_to_all);
+  if (n.access.nodes.insecure) warn(n, "--insecure_raft_port: " + open_to_all);
   if (!n.access.clients.tls && listens_beyond_loopback(n.client_address))
     warn(n, absl::StrCat("NO TLS for Redis clients: others can read what they send to ",
                          n.client_address.host, ":", n.client_address.port,

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/network/closed_port.h"
+#include "actors/network/loopback.h"
 #include "actors/network/sockets.h"
 #include "storage/offline/trial.h"
 #include "tools/node/running_node.h"
@@ -61,6 +63,10 @@ absl::Status check_ports(const std::vector<node_flags>& nodes) {
                !is_freed_by_restart(n, port.at.port))
         return cannot_listen(n, port, socket.status());
     }
+  for (const auto& n : nodes)
+    if (needs_loopback(n.access.nodes) && listens_beyond_loopback(n.listen_address))
+      return refusal_of_open_port(n.listen_address, n.access.network.options.kind,
+                                  option_spelling::of_redis_node);
   return absl::OkStatus();
 }
 

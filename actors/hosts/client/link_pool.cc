@@ -52,7 +52,7 @@ absl::StatusOr<std::shared_ptr<link_pool>> link_pool::of(caf::actor_system& syst
                                                          const std::string& tls_name,
                                                          const network_options& network) {
   using key = std::tuple<const void*, network_kind, std::string, std::string, std::string,
-                         std::string, std::string>;
+                         std::string, std::string, std::string>;
   static auto& all = *new shared_objects<key, link_pool>;
   absl::Status error;
   const auto make = [&]() -> std::shared_ptr<link_pool> {
@@ -63,10 +63,11 @@ absl::StatusOr<std::shared_ptr<link_pool>> link_pool::of(caf::actor_system& syst
     return std::make_shared<link_pool>(system, *std::move(how), network);
   };
   // Two functions that find peers cannot be compared. Their links have no sockets of their own.
-  auto pool = network.find_peer ? make()
-                                : all.get({&system, network.kind, tls.certificate, tls.key,
-                                           tls.authorities, tls_name, network.cluster_name},
-                                          make);
+  auto pool = network.find_peer
+                  ? make()
+                  : all.get({&system, network.kind, tls.certificate, tls.key, tls.authorities,
+                             tls.secret_file, tls_name, network.cluster_name},
+                            make);
   if (pool) return pool;
   return error;
 }

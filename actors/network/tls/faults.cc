@@ -130,6 +130,14 @@ std::string session_fault() {
   return absl::StrCat("TLS failed: ", text != nullptr ? text : "for an unknown reason");
 }
 
+bool is_failure_to_agree() {
+  const auto error = ::ERR_peek_error();
+  const int reason = ERR_GET_REASON(error);
+  return ERR_GET_LIB(error) == ERR_LIB_SSL &&
+         (reason == SSL_R_NO_SUITABLE_SIGNATURE_ALGORITHM || reason == SSL_R_NO_SHARED_CIPHER ||
+          reason == SSL_AD_REASON_OFFSET + SSL_AD_HANDSHAKE_FAILURE);
+}
+
 std::string file_fault(const std::string& what) {
   const auto error = ::ERR_peek_error();
   ::ERR_clear_error();

@@ -24,8 +24,11 @@ class pinned_files {
   // The paths stay the same while this object exists.
   tls_files paths() const { return paths_of(*in_use_); }
 
-  // True if the originals have changed and are usable. It changes no copy.
+  // True if the copies have to change; it changes none. As in tls_settings::refresh, an unusable
+  // certificate or key is not taken, and only the intact CAs of the file are.
   absl::StatusOr<bool> prepare_renewal();
+  // What that has found wrong with the originals.
+  const absl::Status& fault() const { return fault_; }
   // Two files cannot be replaced at once, so the prepared renewal has two steps. Between them, the
   // key is a placeholder that OpenSSL loads beside both certificates; handshakes fail then.
   void begin_renewal();
@@ -37,14 +40,14 @@ class pinned_files {
   struct copies;
 
   pinned_files(tls_files originals, std::string passphrase);
-  absl::StatusOr<std::unique_ptr<copies>> copy_originals() const;
   tls_files paths_of(const copies& c) const;
-  absl::Status check(const copies& c);
+  absl::Status copy_certificate(copies& to);
+  absl::Status copy_authorities(copies& to);
   absl::StatusOr<std::unique_ptr<memory_file>> make_placeholder_key(const copies& next);
-  bool are_originals_unchanged() const;
 
   const tls_files originals_;
   std::string passphrase_;
+  absl::Status fault_;
   std::unique_ptr<copies> in_use_;
   std::unique_ptr<copies> renewed_;               // during a renewal
   std::unique_ptr<memory_file> placeholder_key_;  // during one that changes the key

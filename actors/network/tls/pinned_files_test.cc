@@ -61,10 +61,11 @@ TEST_F(pinned_files_test, a_reader_can_load_the_files_at_each_step_of_a_renewal)
   }
 }
 
-TEST_F(pinned_files_test, the_copies_stay_until_the_originals_are_usable_again) {
+TEST_F(pinned_files_test, the_certificate_stays_until_the_originals_are_usable_again) {
   const auto renewed = authority_.issue(stem_ + "-renewed", {.hosts = {"new"}});
   const auto expect_refusal = [&](const std::string& file) {
-    EXPECT_TRUE(absl::StartsWith(pinned_->prepare_renewal().status().message(), file)) << file;
+    EXPECT_FALSE(pinned_->prepare_renewal().value());
+    EXPECT_TRUE(absl::StartsWith(pinned_->fault().message(), file)) << file;
     EXPECT_TRUE(serves("old"));
   };
   std::filesystem::remove(originals_.certificate);
@@ -74,14 +75,27 @@ TEST_F(pinned_files_test, the_copies_stay_until_the_originals_are_usable_again) 
   std::filesystem::rename(renewed.certificate, originals_.certificate);
   expect_refusal(originals_.key);
   std::filesystem::rename(renewed.key, originals_.key);
-  std::filesystem::rename(originals_.authorities, stem_ + "-moved");
-  std::ofstream(originals_.authorities).close();
-  expect_refusal(originals_.authorities);
-  std::filesystem::rename(stem_ + "-moved", originals_.authorities);
   ASSERT_TRUE(pinned_->prepare_renewal().value());
   pinned_->begin_renewal();
   pinned_->finish_renewal();
   EXPECT_TRUE(serves("new"));
+}
+
+TEST_F(pinned_files_test, only_the_intact_cas_of_the_file_count_though_the_key_is_gone) {
+  const auto serves_after_renewal = [&] {
+    EXPECT_TRUE(pinned_->prepare_renewal().value());
+    pinned_->begin_renewal();
+    pinned_->finish_renewal();
+    EXPECT_FALSE(pinned_->prepare_renewal().value());
+    EXPECT_TRUE(tls_settings::load(pinned_->paths()).ok()) << "CAF would abort";
+    return serves("old");
+  };
+  std::filesystem::remove(originals_.key);
+  std::filesystem::rename(originals_.authorities, stem_ + "-moved");
+  EXPECT_FALSE(serves_after_renewal());
+  std::filesystem::rename(stem_ + "-moved", originals_.authorities);
+  std::ofstream(originals_.authorities, std::ios::app) << "-----BEGIN CERTIFICATE-----\nMIIB\n";
+  EXPECT_TRUE(serves_after_renewal());
 }
 
 }  // namespace

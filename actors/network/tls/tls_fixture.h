@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <utility>
@@ -58,6 +59,15 @@ class tls_test : public testing::Test {
 
   std::string path(const std::string& name) const { return dir_ + "/" + name; }
 
+  // Returns the path.
+  std::string save(const std::string& name, const std::string& content) const {
+    std::ofstream(path(name), std::ios::binary) << content;
+    return path(name);
+  }
+  tls_files with_secrets(const std::string& name, const std::string& lines) const {
+    return {.secret_file = save(name, lines)};
+  }
+
   // A client and a server of these files meet.
   void meet(const tls_files& client, const tls_files& server, const std::string& host = "db1") {
     client_ = {load(client)->connect(host)};
@@ -76,6 +86,8 @@ class tls_test : public testing::Test {
     return {client_.why(), server_.why()};
   }
 
+  const std::string old_secret_ = "0f1e2d3c4b5a69788796a5b4c3d2e1f0";
+  const std::string new_secret_ = "89abcdef0123456789abcdef01234567";
   const std::string dir_ = [] {
     auto pattern = testing::TempDir() + "tls-XXXXXX";
     return std::string(::mkdtemp(pattern.data()));

@@ -8,6 +8,7 @@
 #include "actors/network/tls/certificates.h"
 #include "actors/network/tls/credentials.h"
 #include "actors/network/tls/faults.h"
+#include "actors/network/tls/secrets.h"
 #include "actors/network/tls/tls.h"
 
 namespace troupe {
@@ -17,15 +18,41 @@ namespace {
 constexpr size_t record_overhead = 64;
 constexpr size_t record_size = SSL3_RT_MAX_PLAIN_LENGTH;
 
-int refuse_with_reason(int accepted, X509_STORE_CTX* chain) {
-  if (accepted == 1) return 1;
-  auto* ssl = static_cast<SSL*>(
-      ::X509_STORE_CTX_get_ex_data(chain, ::SSL_get_ex_data_X509_STORE_CTX_idx()));
-  *static_cast<std::string*>(SSL_get_app_data(ssl)) = chain_fault(chain);
-  return 0;
-}
-
 }  // namespace
+
+// What OpenSSL calls during a handshake.
+struct tls_session::callbacks {
+  static tls_session& session_of(const SSL* ssl) {
+    return *static_cast<tls_session*>(SSL_get_app_data(ssl));
+  }
+
+  static int refuse_with_reason(int accepted, X509_STORE_CTX* chain) {
+    if (accepted == 1) return 1;
+    const auto* ssl = static_cast<SSL*>(
+        ::X509_STORE_CTX_get_ex_data(chain, ::SSL_get_ex_data_X509_STORE_CTX_idx()));
+    session_of(ssl).refusal_ = chain_fault(chain);
+    return 0;
+  }
+
+  static int offer_secret(SSL* ssl, const EVP_MD*, const unsigned char** id, size_t* id_size,
+                          SSL_SESSION** key) {
+    const auto& session = session_of(ssl);
+    const auto& secret = *session.credentials_->secret_with_id(session.secret_id_);
+    *id = reinterpret_cast<const unsigned char*>(secret.id.data());
+    *id_size = secret.id.size();
+    *key = new_secret_session(ssl, secret);
+    return *key != nullptr ? 1 : 0;
+  }
+
+  // After an unknown secret, the handshake goes on with certificates.
+  static int find_secret(SSL* ssl, const unsigned char* id, size_t id_size, SSL_SESSION** key) {
+    auto& session = session_of(ssl);
+    session.secret_id_.assign(id, id + id_size);
+    const auto* secret = session.credentials_->secret_with_id(session.secret_id_);
+    *key = secret != nullptr ? new_secret_session(ssl, *secret) : nullptr;
+    return 1;
+  }
+};
 
 // Lets OpenSSL read from the caller's bytes and write to the caller's buffer, until the call ends.
 // A BIO of our own does it, because OpenSSL's memory BIOs would copy all bytes once more, and keep
@@ -88,15 +115,21 @@ tls_session::tls_session(std::shared_ptr<tls_settings> settings)
   }
   auto* bio = call::bio(ends_);
   ::SSL_set_bio(ssl_.get(), bio, bio);
-  SSL_set_app_data(ssl_.get(), &refusal_);
+  SSL_set_app_data(ssl_.get(), this);
 }
 
 tls_session::~tls_session() = default;
 
-void tls_session::start_client(const std::string& expected, size_t) {
+void tls_session::start_client(const std::string& expected, size_t secret) {
   if (!end_.ok()) return;
   ::SSL_set_connect_state(ssl_.get());
-  ::SSL_set_verify(ssl_.get(), SSL_VERIFY_PEER, &refuse_with_reason);
+  ::SSL_set_verify(ssl_.get(), SSL_VERIFY_PEER, &callbacks::refuse_with_reason);
+  if (secret < credentials_->secrets.size()) {
+    secret_id_ = credentials_->secrets[secret].id;
+    ::SSL_set_psk_use_session_callback(ssl_.get(), &callbacks::offer_secret);
+    ::SSL_set_ciphersuites(ssl_.get(), secret_cipher_suite);
+    SSL_set_min_proto_version(ssl_.get(), TLS1_3_VERSION);
+  }
   auto* rules = ::SSL_get0_param(ssl_.get());
   if (::X509_VERIFY_PARAM_set1_ip_asc(rules, expected.c_str()) == 1) return;
   // The server learns the name too, so that it can choose among its certificates.
@@ -111,8 +144,10 @@ void tls_session::start_server(bool asks_for_certificate) {
   ::SSL_set_accept_state(ssl_.get());
   if (asks_for_certificate)
     ::SSL_set_verify(ssl_.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
-                     &refuse_with_reason);
-  if (::SSL_get_certificate(ssl_.get()) == nullptr)
+                     &callbacks::refuse_with_reason);
+  if (!settings_->files().secret_file.empty())
+    ::SSL_set_psk_find_session_callback(ssl_.get(), &callbacks::find_secret);
+  else if (::SSL_get_certificate(ssl_.get()) == nullptr)
     end_ = absl::InvalidArgumentError("a TLS server needs a certificate");
 }
 
@@ -121,6 +156,7 @@ absl::Status tls_session::receive(std::string_view bytes, std::vector<char>& pla
   if (!end_.ok()) return end_;
   const call now(*this, bytes, wire);
   if (!established_) end_ = shake_hands(bytes);
+  if (established_ && end_.ok()) end_ = check_trust();
   if (established_ && end_.ok()) end_ = decrypt(bytes.size(), plain);
   if (established_ && end_.ok() && !kept_.empty()) end_ = encrypt(std::exchange(kept_, {}));
   return end_;
@@ -128,6 +164,7 @@ absl::Status tls_session::receive(std::string_view bytes, std::vector<char>& pla
 
 absl::Status tls_session::send(std::string_view bytes, std::vector<char>& wire) {
   if (!end_.ok()) return end_;
+  if (established_ && !(end_ = check_trust()).ok()) return end_;
   const call now(*this, {}, wire);
   if (established_ && kept_.empty()) return end_ = encrypt(bytes);
   kept_.append(bytes);
@@ -150,11 +187,37 @@ tls_name_match tls_session::match_of_peer(const std::string& host) const {
   return match_name(established_ ? ::SSL_get0_peer_certificate(ssl_.get()) : nullptr, host);
 }
 
+// Sessions are never resumed, so OpenSSL says this only of a pre-shared key.
+bool tls_session::peer_has_secret() const {
+  return established_ && ::SSL_session_reused(ssl_.get()) == 1;
+}
+
+// The handshake has judged the peer, so this has work only after a change of the files.
+absl::Status tls_session::check_trust() {
+  if (!credentials_->is_replaced) return absl::OkStatus();
+  credentials_ = settings_->current();
+  if (peer_has_secret() && credentials_->secret_with_id(secret_id_) == nullptr)
+    return absl::UnauthenticatedError("the peer's secret is no longer in the file");
+  if (::SSL_get0_peer_certificate(ssl_.get()) != nullptr &&
+      !credentials_->has_ca_of_peer(ssl_.get()))
+    return absl::UnauthenticatedError("the peer's CA is no longer in the file");
+  return absl::OkStatus();
+}
+
 absl::Status tls_session::shake_hands(std::string_view bytes) {
   if (::SSL_is_server(ssl_.get()) == 1)
     if (auto refused = guard_.look(bytes); !refused.ok()) return refused;
   established_ = ::SSL_do_handshake(ssl_.get()) == 1;
-  return established_ ? absl::OkStatus() : outcome();
+  if (established_) return absl::OkStatus();
+  const auto& files = settings_->files();
+  const bool lacks_secret = files.certificate.empty() && !files.secret_file.empty() &&
+                            (!refusal_.empty() || is_failure_to_agree());
+  const auto status = outcome();
+  if (status.ok() || !lacks_secret) return status;
+  if (::SSL_is_server(ssl_.get()) == 0)
+    return absl::UnauthenticatedError("the peer does not take this side's secret");
+  return absl::UnauthenticatedError(secret_id_.empty() ? "the peer has no secret"
+                                                       : "the peer has another secret");
 }
 
 // `expected` bytes come out, or fewer, or a record more.

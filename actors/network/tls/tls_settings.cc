@@ -1,6 +1,8 @@
 #include <sys/stat.h>
 
 #include <chrono>
+#include <cstdint>
+#include <thread>
 #include <utility>
 
 #include <openssl/ssl.h>
@@ -10,44 +12,21 @@
 #include "absl/strings/str_replace.h"
 #include "actors/network/tls/certificates.h"
 #include "actors/network/tls/credentials.h"
-#include "actors/network/tls/pem_files.h"
+#include "actors/network/tls/renewal_warning.h"
 #include "actors/network/tls/tls.h"
 #include "proto/trace.h"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
-
-// The most bytes that a peer's certificates may have. OpenSSL has a buffer of this size anyway.
-constexpr long most_certificate_bytes = 20'000;
-
-// Null when there is no memory.
-std::shared_ptr<SSL_CTX> new_context() {
-  std::shared_ptr<SSL_CTX> made(::SSL_CTX_new(::TLS_method()), &::SSL_CTX_free);
-  if (made == nullptr) return nullptr;
-  auto* c = made.get();
-  SSL_CTX_set_min_proto_version(c, TLS1_2_VERSION);
-  ::SSL_CTX_set_options(c, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
-#ifdef SSL_OP_NO_RX_CERTIFICATE_COMPRESSION
-  // From OpenSSL 3.2 on, a short message of a stranger could expand to a long list of certificates.
-  ::SSL_CTX_set_options(c, SSL_OP_NO_RX_CERTIFICATE_COMPRESSION);
-#endif
-  // Forward secrecy and authenticated encryption; TLS 1.3 has nothing else.
-  ::SSL_CTX_set_cipher_list(c, "ECDHE+AESGCM:ECDHE+CHACHA20");
-  // Every session verifies its peer anew.
-  SSL_CTX_set_session_cache_mode(c, SSL_SESS_CACHE_OFF);
-  ::SSL_CTX_set_num_tickets(c, 0);
-  SSL_CTX_set_max_cert_list(c, most_certificate_bytes);
-  // Idle connections hold no buffers.
-  SSL_CTX_set_mode(c, SSL_MODE_RELEASE_BUFFERS);
-  // OpenSSL would ask for the passphrase of a key on the terminal.
-  ::SSL_CTX_set_default_passwd_cb(c, [](char*, int, int, void*) { return -1; });
-  return made;
-}
 
 void warn_of_dates(const SSL_CTX* context, const std::string& file) {
   if (const auto why = date_fault(::SSL_CTX_get0_certificate(context)); !why.empty())
     TROUPE_EVENT(warn) << file << ": the certificate " << why << ", so peers will refuse it";
 }
+
+// A file that is written in place is empty or cut short for a moment, which must revoke nothing.
+constexpr std::chrono::milliseconds time_to_finish_writing(250);
 
 constexpr const char* server_usage = "TLS servers (its key usage must allow serverAuth)";
 constexpr const char* client_usage = "TLS clients (its key usage must allow clientAuth)";
@@ -66,14 +45,6 @@ absl::Status respond(tls_session& session, std::vector<char>& wire) {
   return session.receive({received.data(), received.size()}, plain, wire);
 }
 
-absl::StatusOr<std::shared_ptr<SSL_CTX>> read_context(const tls_files& files) {
-  auto context = new_context();
-  if (context == nullptr) return absl::ResourceExhaustedError("no memory for TLS");
-  if (auto loaded = load_pem_files(context.get(), files, files); !loaded.ok()) return loaded;
-  if (!files.certificate.empty()) warn_of_dates(context.get(), files.certificate);
-  return context;
-}
-
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<tls_settings>> tls_settings::load(tls_files files) {
@@ -86,15 +57,32 @@ absl::StatusOr<std::shared_ptr<tls_settings>> tls_settings::load(tls_files files
 
 absl::Status tls_settings::refresh() {
   const std::lock_guard refreshing(refreshing_);
+  const auto old = current();
   // Taken before the files are read: a change in between shows at the next call.
   auto stamps = this->stamps();
-  if (stamps == stamps_) return absl::OkStatus();
-  auto fresh = read_context(files_);
-  if (!fresh.ok()) return fresh.status();
-  if (!std::exchange(stamps_, std::move(stamps)).empty())
+  const bool has_changed = stamps != stamps_;
+  if (!has_changed && old->fault.ok()) return absl::OkStatus();
+  auto fresh = tls_credentials::read(files_, old.get());
+  if (old && has_changed && fresh && !fresh->fault.ok()) {
+    std::this_thread::sleep_for(time_to_finish_writing);
+    stamps = this->stamps();
+    fresh = tls_credentials::read(files_, old.get());
+  }
+  if (!fresh)
+    return absl::ResourceExhaustedError("no memory or file descriptor to read the files for TLS");
+  if (!has_changed && !fresh->fault.ok()) return old->fault;
+  stamps_ = std::move(stamps);
+  {
+    const std::lock_guard lock(mutex_);
+    credentials_ = fresh;
+  }
+  if (old) old->is_replaced = true;
+  TROUPE_TRY(fresh->fault);
+  if (!files_.certificate.empty()) warn_of_dates(fresh->context.get(), files_.certificate);
+  if (old && !files_.certificate.empty())
     TROUPE_EVENT(info) << files_.certificate << ": new certificates are in use";
-  const std::lock_guard lock(mutex_);
-  credentials_ = std::make_shared<tls_credentials>(tls_credentials{*std::move(fresh)});
+  if (old && !files_.secret_file.empty())
+    TROUPE_EVENT(info) << files_.secret_file << ": secrets in use: " << fresh->secrets.size();
   return absl::OkStatus();
 }
 
@@ -103,13 +91,12 @@ void tls_settings::refresh_or_warn() {
   std::unique_lock lock(mutex_);
   const bool is_new = std::exchange(last_refresh_, status) != status;
   lock.unlock();
-  if (is_new && !status.ok())
-    TROUPE_EVENT(warn) << "the old certificate stays in use: " << status.message();
+  if (is_new && !status.ok()) TROUPE_EVENT(warn) << renewal_warning(status);
 }
 
 // A handshake with itself applies every rule that a peer applies, in both roles.
 std::string tls_settings::own_fault(const std::string& host) {
-  const auto client = connect(host), server = accept();
+  const auto client = connect(host, /*secret=*/SIZE_MAX), server = accept();
   std::vector<char> wire;
   do {
     if (const auto s = respond(*client, wire); !s.ok()) return as_own_fault(s, server_usage);
@@ -149,7 +136,7 @@ tls_expiry tls_settings::expiry() {
   return {earliest_expiry(own_chain(context.get())), earliest_expiry(trusted_cas(context.get()))};
 }
 
-size_t tls_settings::secret_count() { return 0; }
+size_t tls_settings::secret_count() { return current()->secrets.size(); }
 
 std::unique_ptr<tls_session> tls_settings::connect(const std::string& expected, size_t secret) {
   std::unique_ptr<tls_session> session(new tls_session(shared_from_this()));
@@ -159,7 +146,7 @@ std::unique_ptr<tls_session> tls_settings::connect(const std::string& expected, 
 
 std::unique_ptr<tls_session> tls_settings::accept() {
   std::unique_ptr<tls_session> session(new tls_session(shared_from_this()));
-  session->start_server(!files_.authorities.empty());
+  session->start_server(!files_.authorities.empty() || !files_.secret_file.empty());
   return session;
 }
 
@@ -167,7 +154,8 @@ std::unique_ptr<tls_session> tls_settings::accept() {
 // change tells more than that of modification, which `cp -p` keeps.
 std::string tls_settings::stamps() const {
   std::string all;
-  for (const auto* file : {&files_.certificate, &files_.key, &files_.authorities}) {
+  for (const auto* file :
+       {&files_.certificate, &files_.key, &files_.authorities, &files_.secret_file}) {
     struct stat s {};
     if (::stat(file->c_str(), &s) == 0)
       absl::StrAppend(&all, s.st_ctim.tv_sec, ".", s.st_ctim.tv_nsec, " ", s.st_size, " ",

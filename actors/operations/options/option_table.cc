@@ -57,6 +57,9 @@ std::vector<option> of_network(option_values& v) {
 
 std::vector<option> of_tls(member_options& m) {
   return {
+      {"secret_file", path_variable{&m.tls.secret_file},
+       "file with a secret on each line, from `openssl rand -hex 32`: nodes, clients and ctl then "
+       "need one of them, and use TLS"},
       {"tls_cert", path_variable{&m.tls.certificate},
        "PEM file with this node's certificate: nodes, clients and ctl then use mutual TLS"},
       {"tls_key", path_variable{&m.tls.key}, "PEM file with the key of that certificate"},
@@ -73,8 +76,9 @@ std::vector<option> of_tls(member_options& m) {
       {"tls_operators", &m.tls_operators, "names of the certificates that may use all of ctl"},
       {"tls_clients", &m.tls_clients,
        "names of the certificates that may only write, read and ask for the status"},
-      {"tls_allow_plaintext", &m.insecure_raft_port,
-       "while a cluster moves to TLS: also allow plaintext with unauthenticated peers"},
+      {"insecure_raft_port", &m.insecure_raft_port,
+       "let anyone use the raft port in plaintext, even beyond loopback or beside a secret or "
+       "certificates, as while a running cluster gets those"},
   };
 }
 

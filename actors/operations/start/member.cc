@@ -7,6 +7,7 @@
 #include "actors/command_format.h"
 #include "actors/core/quorum_text.h"
 #include "actors/network/certificate_watcher.h"
+#include "actors/network/closed_port.h"
 #include "actors/network/greeter.h"
 #include "actors/network/peer_link.h"
 #include "actors/operations/join/join.h"
@@ -44,6 +45,10 @@ absl::StatusOr<std::map<node_id, std::string>> cluster_of(const member_options& 
     return std::string(address);
   });
   return members.ok() ? members : invalid("cluster", members.status().message());
+}
+
+endpoint listen_endpoint(const member_options& m, const std::string& address) {
+  return parse_endpoint(m.listen.empty() ? address : m.listen).value_or(endpoint());
 }
 
 absl::Status check_own_certificate(const security& how, const std::string& address) {
@@ -147,10 +152,10 @@ absl::Status check_prepared(caf::actor_system& system) {
 absl::Status check_prepared(caf::actor_system& system, const network_options& network,
                             const tls_files& tls) {
   TROUPE_TRY(check_prepared(system));
-  const bool has_files = !(tls.certificate + tls.key + tls.authorities).empty();
+  const bool has_files = tls != tls_files();
   // prepare_remote has given the files of these options to CAF's OpenSSL module.
   const bool caf_has_them = network.kind == network_kind::middleman_tls &&
-                            !tls.certificate.empty() &&
+                            !tls.certificate.empty() && tls.secret_file.empty() &&
                             !compat::text_of_option(system.config(), "tls-cert").empty();
   if (caf_has_them) TROUPE_TRY(load_security(tls).status());
   return check_network(system, network, has_files && !caf_has_them);
@@ -167,10 +172,10 @@ absl::Status check_addresses(std::string_view option, const std::vector<std::str
 
 absl::StatusOr<security> load_security(const tls_files& files) {
   const auto given = !files.certificate.empty() + !files.key.empty() + !files.authorities.empty();
-  if (given == 0) return security();
-  if (given < 3) return invalid("tls", "needs a certificate, its key and the CA");
+  if (files == tls_files()) return security();
+  if (given != 0 && given != 3) return invalid("tls", "needs a certificate, its key and the CA");
   TROUPE_TRY_LET(auto settings, tls_settings::load(files));
-  return security{.tls = std::move(settings), .name = {}};
+  return security{.tls = std::move(settings)};
 }
 
 absl::StatusOr<security> own_security(const tls_files& files, const std::string& address) {
@@ -192,15 +197,24 @@ absl::StatusOr<security> security_of(caf::actor_system& system, const member_opt
   how.insecure = options.insecure_raft_port;
   if (how.allowed_names.empty() && !options.tls_allowed_names.empty())
     return invalid("tls-allowed-names", "has no name");
-  if ((!how.tls || options.network.is_middleman()) &&
-      (!how.name.empty() || !how.allowed_names.empty() || how.insecure))
-    return invalid("tls", "names and plaintext need a certificate, and Troupe's own network");
+  if ((options.tls.certificate.empty() || options.network.is_middleman()) &&
+      (!how.name.empty() || !how.allowed_names.empty()))
+    return invalid("tls", "names need a certificate, and Troupe's own network");
+  if (!how.allowed_names.empty() && !options.tls.secret_file.empty())
+    return invalid("tls-allowed-names", "does not go with secret-file, since a secret has no name");
+  if (how.insecure && how.tls && options.network.is_middleman())
+    return invalid("insecure-raft-port", "middleman-tls cannot accept plaintext too");
   how.roles = {split_list(options.tls_members), split_list(options.tls_operators),
                split_list(options.tls_clients)};
   if (!(options.tls_members + options.tls_operators + options.tls_clients).empty())
     if (const auto valid = check_roles(how); !valid.ok())
       return invalid("tls-members", valid.message());
   if (!options.network.is_middleman()) TROUPE_TRY(check_own_certificate(how, address));
+  // Before anything is written to the data directory.
+  TROUPE_TRY(check_raft_port(system, listen_endpoint(options, address), how, options.network));
+  if (how.insecure)
+    TROUPE_EVENT(warn) << "insecure-raft-port: whoever reaches the raft port may read and change "
+                          "everything";
   // The metric of the expiry is read from this copy.
   if (how.tls && options.network.is_middleman()) spawn_certificate_watcher(system, how.tls);
   return how;
@@ -221,8 +235,7 @@ absl::StatusOr<member_place> place_of(const member_options& options) {
   if (!options.listen.empty() && !options.network.opens_port())
     return invalid("listen", "has no use, since the node opens no port");
   if (!options.listen.empty()) TROUPE_TRY(check_addresses("listen", {options.listen}));
-  const auto listen = parse_endpoint(options.listen.empty() ? address : options.listen);
-  member_place place{std::move(members), address, listen.value_or(endpoint())};
+  member_place place{std::move(members), address, listen_endpoint(options, address)};
   if (options.http_address.empty()) return place;
   TROUPE_TRY(check_addresses("http-address", {options.http_address}));
   place.http = {*parse_endpoint(options.http_address),

@@ -10,9 +10,11 @@
 namespace troupe::tools {
 namespace {
 
+constexpr char no_handshake[] = "no handshake in time";
+
 greeting greet(caf::actor_system& system, const caf::actor& channel, duration patience) {
   caf::scoped_actor self{system};
-  greeting answer{nullptr, {}, "no handshake in time"};
+  greeting answer{nullptr, {}, no_handshake};
   self->request(channel, patience, caf::connect_atom_v)
       .receive([&](greeting& g) { answer = std::move(g); }, [](const caf::error&) {});
   return answer;
@@ -28,20 +30,26 @@ absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
   const auto at = parse_endpoint(address);
   if (!at) return absl::InvalidArgumentError(absl::StrCat("'", address, "' is not host:port"));
   remote_node node(system, how, nullptr);
-  if (how.network.is_middleman()) {
-    node.channel_ = connect_over_middleman(system, {address, id, how.network, patience, patience});
-  } else {
-    auto socket = dial(*at, patience);
-    if (!socket.ok())
-      return absl::UnavailableError(absl::StrCat(address, ": ", socket.status().message()));
-    const auto here = std::make_shared<network_identity>(network_identity{{}, {}, how.tls});
-    node.channel_ = open_channel(system, (*socket)->take(), here, id, address);
+  greeting found;
+  for (const auto& way : how.tls.ways_to_connect()) {
+    caf::anon_send_exit(node.channel_, caf::exit_reason::user_shutdown);
+    if (how.network.is_middleman()) {
+      node.channel_ =
+          connect_over_middleman(system, {address, id, how.network, patience, patience});
+    } else {
+      auto socket = dial(*at, patience);
+      if (!socket.ok())
+        return absl::UnavailableError(absl::StrCat(address, ": ", socket.status().message()));
+      const auto here = std::make_shared<network_identity>(network_identity{{}, {}, way});
+      node.channel_ = open_channel(system, (*socket)->take(), here, id, address);
+    }
+    found = greet(system, node.channel_, patience);
+    if (found.server || found.why == no_handshake) break;
   }
-  const auto found = greet(system, node.channel_, patience);
   if (!found.server)
     return absl::UnavailableError(
         absl::StrCat(address, ": no Troupe node answers there (", found.why,
-                     "); is it a node's raft address? Check --network too"));
+                     "); is it a node's raft address? Check --secret_file and --network too"));
   if (found.interface.contains(greeter_signature))
     return absl::FailedPreconditionError(absl::StrCat(address, ": it needs --network=middleman"));
   if (requests_missing_in(found.interface).contains(typeid(admin_request)))

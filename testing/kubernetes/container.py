@@ -74,16 +74,23 @@ class Container:
                   ip -n {net} link set eth0 up
                   ip -n {net} link set lo up""", self._root)
 
-    def _command(self) -> list[str]:
+    def _variables(self) -> dict[str, str]:
         fields = {'metadata.name': self._name, 'metadata.namespace': self._namespace}
         variables = {'PATH': _PATH}
         for each in self._main['env']:
             variables[each['name']] = (each['value'] if 'value' in each
                                        else fields[each['valueFrom']['fieldRef']['fieldPath']])
+        return variables
+
+    def _in_environment(self, *words: str) -> list[str]:
+        return ['env', '-i', *(f'{name}={value}' for name, value in self._variables().items()),
+                *words]
+
+    def _command(self) -> list[str]:
         words: list[str] = self._main.get('command', ['/app/accounts']) + self._main.get('args', [])
-        for name, value in variables.items():
+        for name, value in self._variables().items():
             words = [word.replace(f'$({name})', value) for word in words]
-        return ['env', '-i', *(f'{name}={value}' for name, value in variables.items()), *words]
+        return self._in_environment(*words)
 
     def _pid(self) -> int | None:
         assert self._parent is not None
@@ -111,7 +118,7 @@ class Container:
     def exec_script(self) -> str:
         """A script that runs its arguments in the container, as `kubectl exec` does."""
         return (f'exec nsenter -t {self._pid()} --net --mount --uts --pid --root --wd '
-                f'env PATH={_PATH} "$@"\n')
+                f'{shlex.join(self._in_environment())} "$@"\n')
 
     def get(self, port: int, path: str, timeout: float) -> tuple[int, str]:
         connection = http.client.HTTPConnection(self.ip, port, timeout=timeout)

@@ -14,10 +14,11 @@ import unittest
 import urllib.error
 import urllib.request
 
-from testing.process import nodes, partitions, programs
+from testing.process import certificates, nodes, partitions, programs
 
 MANIFEST = pathlib.Path('tools/deploy/kubernetes/accounts.yaml').read_text(encoding='utf-8')
 UNIT = pathlib.Path('tools/deploy/accounts.service').read_text(encoding='utf-8')
+SECRET = certificates.secret_file()
 SERVICE = 'accounts.shop.svc'
 KEYS = [f'account-{i}' for i in range(64)]
 # Longer timeouts for a busy machine.
@@ -35,6 +36,7 @@ class Pod(programs.Program):
         self.arguments = [
             word.replace('$(POD)', self.name).replace('$(NAMESPACE)', 'shop')
             .replace('=/data', f'={self.volume}').replace('=/secret', f'={self.directory}')
+            .replace('=/raft/secret', f'={SECRET}')
             for word in re.findall(r'- (--troupe\S+)', MANIFEST)]
         self.variables = []
 
@@ -61,7 +63,8 @@ class Pod(programs.Program):
             return str(error)
 
     def ctl(self, *words):
-        done = subprocess.run([nodes.CTL, f'--node={self.ip}:7101', '--timeout=60s', *words],
+        done = subprocess.run([nodes.CTL, f'--node={self.ip}:7101', '--timeout=60s',
+                               f'--secret_file={SECRET}', *words],
                               capture_output=True, text=True, timeout=600, check=False)
         return done.returncode, done.stdout + done.stderr
 
@@ -163,6 +166,7 @@ class DeployingTest(unittest.TestCase):
         for pod in pods:
             pod.arguments = []
             pod.variables = [word.replace('%H', f'db{pod.machine}').replace('%S', pod.volume)
+                             .replace('%d/secret', SECRET)
                              for word in re.findall(r'TROUPE_\w+=\S+', UNIT)]
         self.start(pods)
         self.await_ready(pods)

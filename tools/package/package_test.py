@@ -35,14 +35,33 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(unit['Service']['Type'], 'notify')
         program, config = unit['Service']['ExecStart'].split()
         port = nodes.free_ports(3)
+        settings = pathlib.Path(self.root, 'etc/troupe/node.conf').read_text(encoding='utf-8')
+        secret = re.search('^secret_file = (.*)', settings, re.MULTILINE)[1]
         return subprocess.Popen(
             [self.root + program, config.replace('/etc', f'{self.root}/etc')],
             env={'NOTIFY_SOCKET': notify, 'WATCHDOG_USEC': '300000', 'TROUPE_DATA_DIR': data,
+                 'TROUPE_SECRET_FILE': self.root + secret,
                  'TROUPE_RAFT_ADDRESS': f'127.0.0.1:{port}',
                  'TROUPE_CLIENT_ADDRESS': f'127.0.0.1:{port + 1}',
                  'TROUPE_HTTP_ADDRESS': f'127.0.0.1:{port + 2}'}), port
 
+    def _configure(self):
+        """Runs postinst below the folder of this test, without a new user; returns the secret."""
+        script = pathlib.Path(self.root, 'DEBIAN/postinst').read_text(encoding='utf-8')
+        script = re.sub(r'^\. .*', 'db_stop() { :; }; adduser() { :; }', script, flags=re.MULTILINE)
+        script = re.sub('/(etc|run|var)/', rf'{self.root}/\1/', re.sub('-[og] troupe', '', script))
+        subprocess.run(['sh', '-c', script, 'postinst', 'configure'], check=True)
+        return pathlib.Path(self.root, 'etc/troupe/secret')
+
+    def test_the_installation_makes_a_private_secret_and_an_upgrade_keeps_it(self):
+        secret = self._configure()
+        first = secret.read_text(encoding='ascii')
+        self.assertRegex(first, r'\A[0-9a-f]{64}\n\Z')
+        self.assertEqual(secret.stat().st_mode & 0o777, 0o640)
+        self.assertEqual(self._configure().read_text(encoding='ascii'), first)
+
     def test_the_service_tells_systemd_how_it_is(self):
+        secret = self._configure()
         with tempfile.TemporaryDirectory(dir='/tmp') as folder, \
                 socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
             manager.bind(f'{folder}/notify')
@@ -57,7 +76,8 @@ class PackageTest(unittest.TestCase):
             self.addCleanup(node.kill)
             await_word(b'READY=1')
             await_word(b'WATCHDOG=1')
-            ctl = [f'{self.root}/usr/bin/troupe-ctl', f'--node=127.0.0.1:{port}']
+            ctl = [f'{self.root}/usr/bin/troupe-ctl', f'--node=127.0.0.1:{port}',
+                   f'--secret_file={secret}']
             self.assertEqual(subprocess.check_output([*ctl, 'leader'], timeout=60), b'1\n')
             node.send_signal(signal.SIGTERM)
             await_word(b'STOPPING=1')

@@ -57,9 +57,12 @@ spec:
             - name: NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
+            - name: TROUPE_CTL_SECRET_FILE  # for `kubectl exec`
+              value: /raft/secret
           args:
             - --troupe.address=$(POD).accounts.$(NAMESPACE).svc:7101
             - --troupe.listen=0.0.0.0:7101
+            - --troupe.secret-file=/raft/secret
             - --troupe.join=accounts.$(NAMESPACE).svc:7101
             - --troupe.expect-hosts=5
             - --troupe.cluster-name=accounts.$(NAMESPACE)
@@ -84,9 +87,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tokens, mountPath: /secret, readOnly: true}
+            - {name: raft, mountPath: /raft, readOnly: true}
       volumes:
         - name: tokens
           secret: {secretName: accounts-tokens}
+        - name: raft
+          secret: {secretName: accounts-secret}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -38,7 +38,7 @@ spec:
                   rm -rf unfinished-*
                   name=$(date -u +%Y%m%d-%H%M%S)
                   ctl --node="accounts.$NAMESPACE.svc:7101" --cluster_name="accounts.$NAMESPACE" \
-                    --timeout=30s backup "unfinished-$name"
+                    --secret_file=/raft/secret --timeout=30s backup "unfinished-$name"
                   ctl verify "unfinished-$name"
                   # Only a whole backup gets its name, and displaces an old one.
                   mv "unfinished-$name" "$name"
@@ -50,6 +50,9 @@ spec:
                 capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: backups, mountPath: /backups}
+                - {name: raft, mountPath: /raft, readOnly: true}
           volumes:
             - name: backups
               persistentVolumeClaim: {claimName: accounts-backups}
+            - name: raft
+              secret: {secretName: accounts-secret}

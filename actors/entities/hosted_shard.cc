@@ -77,6 +77,9 @@ class hosted_shard final : public machine, public wrapper_hooks {
 
   std::unique_ptr<snapshot_source> begin_snapshot() override { return current_->begin_snapshot(); }
   std::unique_ptr<digest_source> begin_digest() override { return current_->begin_digest(); }
+  absl::StatusOr<bool> remove_erased() override {
+    return store_->content().records->remove_erased();
+  }
   std::optional<uint64_t> take_checksum() override { return current_->take_checksum(); }
   void set_version(machine_version now) override { current_->set_version(now); }
   void migrate(machine_version to) override { current_->migrate(to); }

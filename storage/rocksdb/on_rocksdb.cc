@@ -11,6 +11,7 @@
 #include "storage/engine_check.h"
 #include "storage/rocksdb/rocksdb_format.h"
 #include "storage/rocksdb/rocksdb_open.h"
+#include "storage/rocksdb/rocksdb_status.h"
 #include "storage/rocksdb/rocksdb_storage.h"
 #include "storage/try.h"
 
@@ -42,7 +43,7 @@ absl::StatusOr<std::unique_ptr<rocksdb::DB>> open_database(env& files, const std
 }  // namespace
 
 rocksdb::Options options_for_a_log() {
-  rocksdb::Options o;
+  auto o = common_rocksdb_options();
   o.write_buffer_size = 32 << 20;
   o.max_write_buffer_number = 2;
   o.level0_file_num_compaction_trigger = 2;
@@ -51,12 +52,6 @@ rocksdb::Options options_for_a_log() {
   table.block_size = 64 << 10;
   pin_rocksdb_format(o, table, rocksdb_compression::none);
   o.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
-  o.max_bgerror_resume_count = 0;
-  o.stats_dump_period_sec = 0;
-  o.stats_persist_period_sec = 0;
-  o.info_log_level = rocksdb::WARN_LEVEL;
-  o.max_log_file_size = 1 << 20;
-  o.keep_log_file_num = 4;
   return o;
 }
 

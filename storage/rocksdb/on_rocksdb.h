@@ -17,7 +17,8 @@
 namespace troupe::storage {
 
 // Options for a log: two memtables of 32 MiB; no block cache and no compression, because a batch is
-// read while it is new, or once; the first error ends all writing.
+// read while it is new, or once; the first error ends all writing. The files are private to the
+// process's user, and there is no file LOG.
 rocksdb::Options options_for_a_log();
 
 // Opens the data directory of `node`, or sets up a new one. Errors as of rocksdb_storage::open, and

@@ -11,6 +11,7 @@
 #include "storage/rocksdb/on_rocksdb.h"
 #include "storage/rocksdb/rocksdb_on_env.h"
 #include "storage/rocksdb/rocksdb_open.h"
+#include "storage/rocksdb/rocksdb_status.h"
 #include "storage/rocksdb/rocksdb_storage.h"
 
 namespace troupe::storage {
@@ -70,10 +71,6 @@ class rocksdb_on_memory {
     std::unique_ptr<rocksdb::DB> db;
     std::unique_ptr<rocksdb_storage> engine;
   };
-  struct no_log final : rocksdb::Logger {
-    using rocksdb::Logger::Logv;
-    void Logv(const char*, va_list) override {}
-  };
 
   // Memtables of some 16 KiB, so that a test fills several.
   static rocksdb::Options quiet_options() {
@@ -82,7 +79,6 @@ class rocksdb_on_memory {
     o.write_buffer_size = 64 << 10;  // the minimum
     o.db_write_buffer_size = 16 << 10;
     o.max_file_opening_threads = 1;
-    o.info_log = std::make_shared<no_log>();
     return o;
   }
 

@@ -1,19 +1,54 @@
 #include "storage/rocksdb/rocksdb_open.h"
 
+#include <algorithm>
 #include <array>
+#include <cstdarg>
+#include <cstdio>
 #include <optional>
 #include <vector>
 
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
-#include <rocksdb/file_system.h>
+#include <rocksdb/env.h>
+#include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 #include <rocksdb/version.h>
 
+#include "proto/trace.h"
+#include "storage/env/posix_env.h"
 #include "storage/raw_bytes.h"
+#include "storage/rocksdb/private_file_system.h"
 
 namespace troupe::storage {
 namespace {
+
+// Replaces the file LOG. After a line for which that had no space, RocksDB 7.8 aborts at the next.
+class trace_logger final : public rocksdb::Logger {
+ public:
+  trace_logger() : Logger(rocksdb::WARN_LEVEL) {}
+
+  using Logger::Logv;
+  void LogHeader(const char* /*format*/, va_list /*arguments*/) override {}
+  [[gnu::format(printf, 2, 0)]] void Logv(const char* format, va_list arguments) override {
+    std::array<char, 512> line{};
+    std::vsnprintf(line.data(), line.size(), format, arguments);
+    TROUPE_EVENT(debug) << "RocksDB: " << line.data();
+  }
+};
+
+// On a full disk RocksDB would wait for space, and since 8.8 so would a write that it has stalled.
+class final_errors final : public rocksdb::EventListener {
+ public:
+  void OnBackgroundError(rocksdb::BackgroundErrorReason /*reason*/,
+                         rocksdb::Status* error) override {
+    TROUPE_EVENT(warn) << "a database has failed: " << error->ToString();
+    *error = rocksdb::Status(*error, std::max(error->severity(), rocksdb::Status::kFatalError));
+  }
+  void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason /*reason*/, rocksdb::Status /*error*/,
+                            bool* recovers) override {
+    *recovers = false;
+  }
+};
 
 bool mentions(const rocksdb::Status& status, const std::string& text) {
   return absl::StrContains(status.ToString(), text);
@@ -84,6 +119,19 @@ bool is_newer_manifest(const rocksdb::Status& status) {
 
 }  // namespace
 
+rocksdb::Options common_rocksdb_options() {
+  // It is never destroyed, since a database may be open when the process exits.
+  static auto* const private_env =
+      rocksdb::NewCompositeEnv(std::make_shared<private_file_system>()).release();
+  rocksdb::Options o;
+  o.env = private_env;
+  o.info_log = std::make_shared<trace_logger>();
+  o.listeners = {std::make_shared<final_errors>()};
+  o.max_bgerror_resume_count = 0;
+  o.stats_dump_period_sec = o.stats_persist_period_sec = 0;
+  return o;
+}
+
 rocksdb::Status open_rocksdb_database(rocksdb::Options options, const std::string& path,
                                       std::unique_ptr<rocksdb::DB>& db) {
 #if ROCKSDB_MAJOR >= 10
@@ -105,6 +153,12 @@ rocksdb::Status open_rocksdb_database(rocksdb::Options options, const std::strin
   if (formats.ok()) return opened;
   db = nullptr;
   return formats;
+}
+
+uint64_t free_bytes_at(rocksdb::FileSystem& files, const std::string& dir) {
+  uint64_t free = 0;
+  if (!files.GetFreeSpace(dir, {}, &free, nullptr).ok()) return UINT64_MAX;
+  return free == 0 && reports_no_size(dir) ? UINT64_MAX : free;
 }
 
 }  // namespace troupe::storage

@@ -74,14 +74,4 @@ absl::StatusOr<batch_record> decode_batch(std::string_view key, std::string_view
   return record;
 }
 
-absl::Status status_of(const rocksdb::Status& status, const std::string& where) {
-  if (status.ok()) return absl::OkStatus();
-  auto code = absl::StatusCode::kUnknown;
-  if (status.IsCorruption()) code = absl::StatusCode::kDataLoss;
-  if (status.IsNoSpace()) code = absl::StatusCode::kResourceExhausted;
-  if (status.IsNotSupported()) code = absl::StatusCode::kUnimplemented;
-  if (status.IsInvalidArgument()) code = absl::StatusCode::kInvalidArgument;
-  return absl::Status(code, absl::StrCat("database ", where, ": ", status.ToString()));
-}
-
 }  // namespace troupe::storage

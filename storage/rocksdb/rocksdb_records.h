@@ -15,7 +15,6 @@
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
-#include <rocksdb/status.h>
 
 #include "../../proto/batch.h"
 #include "../identity.h"
@@ -51,9 +50,5 @@ struct batch_record {
 };
 // Verifies the batch, and that `key` names it. kDataLoss or kUnimplemented otherwise.
 absl::StatusOr<batch_record> decode_batch(std::string_view key, std::string_view value);
-
-// Converts an error of RocksDB; `where` names the database. kDataLoss for a corrupt file,
-// kResourceExhausted for a full disk. RocksDB's own text names the file.
-absl::Status status_of(const rocksdb::Status& status, const std::string& where);
 
 }  // namespace troupe::storage

@@ -12,6 +12,9 @@
 #include "storage/append_check.h"
 #include "storage/env/posix_env.h"
 #include "storage/refusal.h"
+#include "storage/rocksdb/rocksdb_eraser.h"
+#include "storage/rocksdb/rocksdb_open.h"
+#include "storage/rocksdb/rocksdb_status.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -54,7 +57,14 @@ std::string mark_name(const std::string& family) { return family + ".mark"; }
 
 rocksdb_storage::rocksdb_storage(rocksdb::DB& db, rocksdb::ColumnFamilyHandle& family,
                                  const rocksdb_options& options)
-    : db_(db), family_(family), options_(options), path_(db.GetName()), recent_(options.cache) {}
+    : db_(db),
+      family_(family),
+      options_(options),
+      path_(db.GetName()),
+      eraser_(std::make_unique<rocksdb_eraser>(db, family)),
+      recent_(options.cache) {}
+
+rocksdb_storage::~rocksdb_storage() = default;
 
 absl::StatusOr<std::unique_ptr<rocksdb_storage>> rocksdb_storage::open(
     rocksdb::DB& db, rocksdb::ColumnFamilyHandle& family, const rocksdb_options& options) {
@@ -200,8 +210,7 @@ absl::Status rocksdb_storage::scan(log_index from,
   return any || from > tail_.last.index ? absl::OkStatus() : missing();
 }
 
-// The iterators of RocksDB 7.8 lose read errors where they step from one table into the next, and
-// leave out what is there. Lookups report them.
+// Iterators may lose read errors (rocksdb_reads.h). Lookups report them.
 absl::Status rocksdb_storage::check_absent(log_index first) const {
   rocksdb::PinnableSlice batch;
   const auto found = db_.Get({}, &family_, batch_key(first), &batch);
@@ -328,7 +337,8 @@ absl::Status rocksdb_storage::purge(log_index last) {
   if (end == purged()) return absl::OkStatus();
   const std::string from = batch_key({}), to = batch_key(end.last.index.next());
   rocksdb::WriteBatch changes;
-  changes.DeleteRange(&family_, batch_key(purged().last.index.next()), to);
+  // The range includes earlier purges, whose deletions may be in the files that are removed below.
+  changes.DeleteRange(&family_, from, to);
   state_record next = state_;
   next.purged = end;
   TROUPE_TRY(write_state(next, std::move(changes)));
@@ -339,6 +349,13 @@ absl::Status rocksdb_storage::purge(log_index last) {
   TROUPE_TRY(sync());
   const rocksdb::Slice begin(from), stop(to);
   return outcome_of(rocksdb::DeleteFilesInRange(&db_, &family_, &begin, &stop, false));
+}
+
+absl::StatusOr<bool> rocksdb_storage::remove_purged() {
+  TROUPE_TRY(failure_);
+  auto is_done = eraser_->poll();
+  if (!absl::IsResourceExhausted(is_done.status())) TROUPE_TRY(outcome_of(is_done.status()));
+  return is_done;
 }
 
 absl::Status rocksdb_storage::reset(const log_tail& to) {
@@ -356,10 +373,8 @@ absl::Status rocksdb_storage::reset(const log_tail& to) {
 }
 
 byte_count rocksdb_storage::free_beyond(uint64_t kept) const {
-  uint64_t free = 0;
-  const auto known = db_.GetFileSystem()->GetFreeSpace(path_, {}, &free, nullptr);
-  if (free == 0 && reports_no_size(path_)) return no_bound;
-  return known.ok() ? byte_count(free - std::min(free, kept)) : no_bound;
+  const uint64_t free = free_bytes_at(*db_.GetFileSystem(), path_);
+  return free == UINT64_MAX ? no_bound : byte_count(free - std::min(free, kept));
 }
 
 absl::StatusOr<std::vector<batch_ptr>> rocksdb_storage::read(log_index from, byte_count most) {

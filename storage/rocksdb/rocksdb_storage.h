@@ -31,6 +31,8 @@
 
 namespace troupe::storage {
 
+class rocksdb_eraser;
+
 struct rocksdb_options {
   // The owner of the data; the column family must be empty or belong to this node.
   node_id node;
@@ -57,6 +59,7 @@ class rocksdb_storage final : public log_storage {
   static absl::StatusOr<std::unique_ptr<rocksdb_storage>> open(rocksdb::DB& db,
                                                                rocksdb::ColumnFamilyHandle& family,
                                                                const rocksdb_options& options);
+  ~rocksdb_storage() override;
 
   uint64_t incarnation() const override { return state_.owner.incarnation; }
   vote saved_vote() const override { return state_.voted; }
@@ -70,6 +73,7 @@ class rocksdb_storage final : public log_storage {
   absl::Status sync() override;
   absl::Status truncate_after(log_index last) override;
   absl::Status purge(log_index last) override;
+  absl::StatusOr<bool> remove_purged() override;
   absl::Status reset(const log_tail& to) override;
 
   absl::Status note_committed(log_index last) override;
@@ -120,6 +124,7 @@ class rocksdb_storage final : public log_storage {
   rocksdb::ColumnFamilyHandle& family_;
   const rocksdb_options options_;
   const std::string path_;  // of the database, for errors
+  const std::unique_ptr<rocksdb_eraser> eraser_;
   std::unique_ptr<sync_mark> mark_;
   state_record state_;
   leader_runs runs_;

@@ -4,7 +4,7 @@
 
 #include "storage/number_note.h"
 #include "storage/raw_bytes.h"
-#include "storage/rocksdb/rocksdb_records.h"
+#include "storage/rocksdb/rocksdb_status.h"
 #include "storage/try.h"
 
 namespace troupe::storage {

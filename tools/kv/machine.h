@@ -35,6 +35,7 @@ class machine final : public troupe::machine {
   log_time time_of_state() const override { return data_.time(); }
   log_time due() const override { return engine_.due(); }
   void set_clock(log_time now) override { engine_.set_clock(now); }
+  absl::StatusOr<bool> remove_erased() override { return !engine_.has_garbage(); }
   // Replies may differ between the two stores and between releases. The digest does not.
   std::optional<uint64_t> take_checksum() override { return 0; }
   std::optional<operations> operation_counts() const override { return engine_.counts(); }

@@ -9,8 +9,8 @@
 #include "rocksdb/filter_policy.h"
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
-#include "storage/env/posix_env.h"
 #include "storage/rocksdb/rocksdb_format.h"
+#include "storage/rocksdb/rocksdb_open.h"
 #include "storage/try.h"
 #include "tools/kv/snapshot/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_digest.h"
@@ -27,7 +27,8 @@ constexpr size_t most_changes = 4 << 20;
 }  // namespace
 
 rocksdb::Options options_for_a_machine(const database_memory& memory) {
-  rocksdb::Options o;
+  auto o = storage::common_rocksdb_options();
+  storage::rocksdb_eraser::erase_keys_too(o);
   o.write_buffer_size = memory.write_buffer;
   o.max_write_buffer_number = 2;
   o.level_compaction_dynamic_level_bytes = true;
@@ -40,15 +41,8 @@ rocksdb::Options options_for_a_machine(const database_memory& memory) {
   // Most lookups are for keys that do not exist, or are in a table.
   o.memtable_whole_key_filtering = true;
   o.memtable_prefix_bloom_size_ratio = 0.02;
-  // RocksDB writes nothing more after an error: the node ends, and applies the log again later.
-  o.max_bgerror_resume_count = 0;
   // Snapshots are read from tables, which must be what was written.
   o.file_checksum_gen_factory = rocksdb::GetFileChecksumGenCrc32cFactory();
-  o.stats_dump_period_sec = 0;
-  o.stats_persist_period_sec = 0;
-  o.info_log_level = rocksdb::WARN_LEVEL;
-  o.max_log_file_size = 1 << 20;
-  o.keep_log_file_num = 4;
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(memory.cache);
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
@@ -244,15 +238,9 @@ void rocksdb_machine::note_damage(const std::string& why) {
 
 // -- snapshots ------------------------------------------------------------------------------------
 
-uint64_t rocksdb_machine::free_space() const {
-  uint64_t free = 0;
-  if (!files_.GetFreeSpace(options_.dir, {}, &free, nullptr).ok()) return UINT64_MAX;
-  return free == 0 && storage::reports_no_size(options_.dir) ? UINT64_MAX : free;
-}
-
 // The free space of the disk beside a copy of all tables.
 uint64_t rocksdb_machine::room() const {
-  const uint64_t free = free_space();
+  const uint64_t free = storage::free_bytes_at(files_, options_.dir);
   uint64_t tables = 0;
   state_->database().GetIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &tables);
   return free - std::min(free, tables);
@@ -289,7 +277,9 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
   commit();
   if (const auto s = fit_to_disk(); !s.ok()) TROUPE_EVENT(warn) << s.message();
   const uint64_t for_merges = 4 * options_.database.write_buffer_size;
-  const auto has_room = [this, for_merges] { return free_space() > for_merges; };
+  const auto has_room = [this, for_merges] {
+    return storage::free_bytes_at(files_, options_.dir) > for_merges;
+  };
   // The releases cannot read links, and a node may return to one until version 1. Where room is
   // short, a copy takes its space now, while linked tables would take it from later merges.
   const bool offers_links = version_ >= version_1 && !merges_early_;
@@ -305,6 +295,19 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
 std::unique_ptr<digest_source> rocksdb_machine::begin_digest() {
   commit();
   return digest_on_rocksdb(*state_);
+}
+
+absl::StatusOr<bool> rocksdb_machine::remove_erased() {
+  // A checkpoint may link the tables that the pass replaces.
+  TROUPE_TRY_LET(const bool has_checkpoint, exists(files_, path("checkpoint")));
+  if (has_checkpoint) return false;
+  if (!state_->eraser().has_begun()) {
+    if (engine_->has_garbage() || !(between_entries_ || state_->is_committed())) return false;
+    commit();
+  }
+  auto is_done = state_->eraser().poll();
+  if (absl::IsDataLoss(is_done.status())) note_damage(std::string(is_done.status().message()));
+  return is_done;
 }
 
 absl::Status rocksdb_machine::restore_with(snapshot_source& from, const records& all) {

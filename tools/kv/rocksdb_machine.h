@@ -76,6 +76,7 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   version_range supported_versions() const override { return kv_versions; }
   void set_version(machine_version now) override;
   bool blocks() const override { return true; }
+  absl::StatusOr<bool> remove_erased() override;
   records load_records() override { return std::exchange(state_->runs(), {}); }
   void store_record(const std::string& key, std::string value) override {
     between_entries_ = false;
@@ -106,7 +107,6 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   void reach(log_index last, size_t bytes);
   void commit();
   void note_damage(const std::string& why);
-  uint64_t free_space() const;
   uint64_t room() const;
   absl::Status fit_to_disk();
   absl::Status receive(snapshot_source& from, const records& all);

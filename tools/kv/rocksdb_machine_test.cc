@@ -1,12 +1,15 @@
 // Tests for the machine on RocksDB alone. machine_test and others test what both machines answer.
 #include "tools/kv/rocksdb_machine.h"
 
+#include <array>
 #include <filesystem>
 #include <fstream>
+#include <thread>
 
 #include <gtest/gtest.h>
 
 #include "rocksdb/file_system.h"
+#include "storage/rocksdb/erasure_checks.h"
 #include "storage/rocksdb/table_footers.h"
 #include "testing/seeds.h"
 #include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
@@ -108,6 +111,80 @@ TEST(rocksdb_machine_test, nothing_of_what_was_flushed_comes_back) {
     m.reopen();
     EXPECT_EQ(contents(m.data()), expected);
     EXPECT_EQ(m.run(op::dbsize, {}), ":2\r\n");
+  }
+}
+
+// -- erased data ----------------------------------------------------------------------------------
+
+absl::Status remove_erased(any_machine& m) {
+  return storage::finish_pass([&] { return m.get().remove_erased(); });
+}
+
+// The texts have no repeats, so compression keeps them.
+TEST(rocksdb_machine_test, a_pass_leaves_no_erased_key_value_or_element_in_any_file) {
+  any_machine m(rocksdb);
+  m.set_time(1);
+  const std::array secrets = {"QWERTZ", "ASDFGH", "YXCVBN", "UIOPJK", "#$%&/("};
+  m.command({"SET", secrets[0], "value"});
+  m.command({"SET", "overwritten", secrets[1]});
+  for (int i = 0; i < 3000; ++i)
+    for (const auto* key : {"shrunk", "dropped"}) m.command({"HSET", key, std::to_string(i), "v"});
+  m.command({"HSET", "shrunk", "field", secrets[2]});
+  m.command({"HSET", "dropped", "field", secrets[3]});
+  m.command({"SET", "expired", secrets[4], "PX", "5"});
+  ASSERT_EQ(remove_erased(m), absl::OkStatus());
+  for (const auto* secret : secrets) ASSERT_NE(storage::files_with(m.dir(), secret), "") << secret;
+
+  m.command({"DEL", secrets[0], "dropped"});
+  m.command({"SET", "overwritten", "new"});
+  m.command({"HDEL", "shrunk", "field"});
+  for (uint64_t now = 10; m.get().due(); ++now) m.set_time(now);
+  ASSERT_EQ(remove_erased(m), absl::OkStatus());
+  for (const auto* secret : secrets) EXPECT_EQ(storage::files_with(m.dir(), secret), "") << secret;
+  m.reopen();
+  EXPECT_EQ(m.run(op::get, {"overwritten"}), "$3\r\nnew\r\n");
+}
+
+TEST(rocksdb_machine_test, on_both_machines_a_pass_waits_for_the_pages_of_a_deleted_collection) {
+  for (const auto kind : {memory, rocksdb}) {
+    any_machine m(kind);
+    for (int i = 0; i < 500; ++i)
+      m.command({"HSET", "key", std::to_string(i), std::string(900, 'x')});
+    m.command({"DEL", "key"});
+    uint64_t now = 0;
+    const auto pass = storage::finish_pass([&] {
+      auto is_done = m.get().remove_erased();
+      EXPECT_FALSE(is_done.value_or(true) && now == 0);
+      m.set_time(++now);
+      return is_done;
+    });
+    EXPECT_EQ(pass, absl::OkStatus());
+    EXPECT_FALSE(m.get().due());
+  }
+}
+
+TEST(rocksdb_machine_test, a_pass_does_not_end_while_a_checkpoint_links_old_tables) {
+  any_machine m(rocksdb);
+  m.run(op::set, {"key", "value"});
+  auto snapshot = m.get().begin_snapshot();
+  for (int i = 0; i < 10'000; ++i, std::this_thread::yield())
+    ASSERT_FALSE(m.get().remove_erased().value());
+  snapshot = nullptr;
+  EXPECT_EQ(remove_erased(m), absl::OkStatus());
+}
+
+TEST(rocksdb_machine_test, a_flush_during_a_pass_takes_nothing_that_came_later) {
+  any_machine m(rocksdb);
+  for (int round = 0; round < 20; ++round) {
+    for (int i = 0; i < 3000; ++i) m.run(op::set, {std::to_string(i), "y"});
+    ASSERT_TRUE(m.get().remove_erased().ok());
+    frames commands;
+    std::string bytes;
+    encode(op::flush_all, 0, std::vector<std::string_view>{}, bytes), commands.add(bytes);
+    encode(op::set, 0, std::vector<std::string_view>{"after", "2"}, bytes), commands.add(bytes);
+    m.apply(commands);
+    ASSERT_EQ(remove_erased(m), absl::OkStatus());
+    ASSERT_EQ(contents(m.data()), (std::map<std::string, std::string>{{"after", "2"}}));
   }
 }
 

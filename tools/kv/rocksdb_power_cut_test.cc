@@ -18,11 +18,6 @@
 namespace troupe::kv {
 namespace {
 
-struct no_log final : rocksdb::Logger {
-  using rocksdb::Logger::Logv;
-  void Logv(const char*, va_list) override {}
-};
-
 // A machine on a disk that may lose its power.
 class machine_on_memory {
  public:
@@ -38,7 +33,6 @@ class machine_on_memory {
     o.database.env = env_.get();
     o.database.db_write_buffer_size = 16 << 10;
     o.database.max_file_opening_threads = 1;
-    o.database.info_log = std::make_shared<no_log>();
     auto opened = rocksdb_machine::open(std::move(o));
     if (opened.ok()) machine = *std::move(opened);
     if (machine) machine->set_version(kv_versions.newest);
@@ -400,7 +394,6 @@ TEST(rocksdb_power_cut_test, without_room_no_snapshot_is_begun_and_nothing_is_lo
   o.dir = "machine";
   o.database = options_for_a_machine({.cache = 1 << 20, .write_buffer = 1 << 20});
   o.database.env = env.get();
-  o.database.info_log = std::make_shared<no_log>();
   const auto m = *rocksdb_machine::open(o);
   s.play(*m);
   ASSERT_NE(m->begin_snapshot(), nullptr);

@@ -73,14 +73,20 @@ class cached_database {
 
   std::unique_ptr<record_database::cursor> open_cursor(const key_range& range, bool fills_cache) {
     check();
-    write_changes();
-    for (auto& [key, c] : std::exchange(changed_, {})) unchanged_.emplace(key, std::move(c.value));
+    write_back();
     return database_ ? database_->open_cursor(range, fills_cache) : nullptr;
   }
   // Null is a cursor without records.
   std::optional<record_database::record> next(record_database::cursor* from) {
     check();
     return from != nullptr ? wait_for([&] { return from->next(); }) : std::nullopt;
+  }
+
+  absl::StatusOr<bool> remove_erased() {
+    check();
+    if (!database_) return true;
+    write_back();
+    return database_->remove_erased();
   }
 
  private:
@@ -123,6 +129,11 @@ class cached_database {
     changed_.clear();
     unchanged_.clear();
     bytes_ = 0;
+  }
+
+  void write_back() {
+    write_changes();
+    for (auto& [key, c] : std::exchange(changed_, {})) unchanged_.emplace(key, std::move(c.value));
   }
 
   void write_changes() {
@@ -218,6 +229,7 @@ class disk_store final : public record_store {
   }
   bool is_on_disk() const override { return true; }
   void check() const override { database_->check(); }
+  absl::StatusOr<bool> remove_erased() override { return database_->remove_erased(); }
 
  private:
   const std::shared_ptr<cached_database> database_;

@@ -1,10 +1,13 @@
 #include "actors/entities/store/rocksdb_disk.h"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
+#include <optional>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -24,21 +27,23 @@
 #include "absl/strings/str_cat.h"
 #include "actors/entities/store/tombstone_compactor.h"
 #include "actors/entities_on_disk.h"
+#include "storage/rocksdb/rocksdb_eraser.h"
 #include "storage/rocksdb/rocksdb_open.h"
+#include "storage/rocksdb/rocksdb_reads.h"
+#include "storage/rocksdb/rocksdb_status.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
 namespace {
 
-absl::Status status_of_rocksdb(const rocksdb::Status& s) {
-  return s.ok() ? absl::OkStatus() : absl::InternalError(s.ToString());
-}
+using storage::status_of;
 
 class rocksdb_cursor final : public record_database::cursor {
  public:
-  rocksdb_cursor(rocksdb::DB& db, tombstone_compactor& compactor, key_range range, bool fills_cache)
-      : compactor_(compactor), range_(std::move(range)) {
-    rocksdb::ReadOptions o;
+  rocksdb_cursor(rocksdb::DB& db, std::shared_ptr<tombstone_compactor> compactor, key_range range,
+                 bool fills_cache)
+      : dir_(db.GetName()), compactor_(std::move(compactor)), range_(std::move(range)) {
+    auto o = storage::strict_reads();  // no range is ever deleted
     o.iterate_lower_bound = &from_;
     o.iterate_upper_bound = &before_;
     o.fill_cache = fills_cache;
@@ -57,14 +62,15 @@ class rocksdb_cursor final : public record_database::cursor {
       at_->Prev();
     else
       at_->Next();
-    compactor_.on_skipped(skipped - skipped_before);
-    TROUPE_TRY(status_of_rocksdb(at_->status()));
+    compactor_->on_skipped(skipped - skipped_before);
+    TROUPE_TRY(status_of(at_->status(), dir_));
     if (!at_->Valid()) return std::nullopt;
     return record_database::record{at_->key().ToStringView(), at_->value().ToStringView()};
   }
 
  private:
-  tombstone_compactor& compactor_;
+  const std::string& dir_;
+  const std::shared_ptr<tombstone_compactor> compactor_;
   const key_range range_;
   const rocksdb::Slice from_{range_.from}, before_{range_.before};
   std::unique_ptr<rocksdb::Iterator> at_;
@@ -75,6 +81,7 @@ class rocksdb_database final : public record_database {
  public:
   explicit rocksdb_database(std::string dir) : dir_(std::move(dir)) {}
   ~rocksdb_database() override {
+    eraser_.reset();
     compactor_.reset();
     db_ = nullptr;
     std::error_code ignored;  // the next start removes what is left
@@ -82,16 +89,14 @@ class rocksdb_database final : public record_database {
   }
 
   absl::Status open(const rocksdb::Options& o) {
-    TROUPE_TRY(status_of_rocksdb(storage::open_rocksdb_database(o, dir_, db_)));
-    compactor_ = std::make_unique<tombstone_compactor>(*db_);
+    TROUPE_TRY(status_of(storage::open_rocksdb_database(o, dir_, db_), dir_));
+    compactor_ = std::make_shared<tombstone_compactor>(*db_);
+    eraser_.emplace(*db_, *db_->DefaultColumnFamily());
     return absl::OkStatus();
   }
 
   absl::StatusOr<std::string> get(std::string_view key) override {
-    std::string value;
-    const auto found = db_->Get({}, key, &value);
-    if (!found.IsNotFound()) TROUPE_TRY(status_of_rocksdb(found));
-    return value;
+    return storage::read_record(*db_, key);
   }
 
   absl::StatusOr<std::vector<std::string>> get_all(std::span<const std::string> keys) override {
@@ -103,7 +108,7 @@ class rocksdb_database final : public record_database {
     std::vector<std::string> all(keys.size());
     for (size_t i = 0; i < keys.size(); ++i) {
       if (found[i].IsNotFound()) continue;
-      TROUPE_TRY(status_of_rocksdb(found[i]));
+      TROUPE_TRY(status_of(found[i], dir_));
       all[i] = values[i].ToString();
     }
     return all;
@@ -117,9 +122,10 @@ class rocksdb_database final : public record_database {
     for (auto next = changes.begin(); next != changes.end();) {
       rocksdb::WriteBatch batch;
       for (; next != changes.end() && batch.GetDataSize() < full_batch; ++next)
-        TROUPE_TRY(status_of_rocksdb(next->value.empty() ? batch.Delete(next->key)
-                                                         : batch.Put(next->key, next->value)));
-      TROUPE_TRY(status_of_rocksdb(db_->Write(o, &batch)));
+        TROUPE_TRY(status_of(
+            next->value.empty() ? batch.Delete(next->key) : batch.Put(next->key, next->value),
+            dir_));
+      TROUPE_TRY(status_of(db_->Write(o, &batch), dir_));
     }
     compactor_->on_written(
         std::ranges::count_if(changes, [](const record& r) { return r.value.empty(); }));
@@ -127,13 +133,19 @@ class rocksdb_database final : public record_database {
   }
 
   std::unique_ptr<cursor> open_cursor(const key_range& range, bool fills_cache) override {
-    return std::make_unique<rocksdb_cursor>(*db_, *compactor_, range, fills_cache);
+    return std::make_unique<rocksdb_cursor>(*db_, compactor_, range, fills_cache);
+  }
+
+  absl::StatusOr<bool> remove_erased() override {
+    const bool has_cursors = compactor_.use_count() > 1;
+    return has_cursors ? false : eraser_->poll();
   }
 
  private:
   const std::string dir_;
   std::unique_ptr<rocksdb::DB> db_;
-  std::unique_ptr<tombstone_compactor> compactor_;
+  std::shared_ptr<tombstone_compactor> compactor_;  // each cursor shares it
+  std::optional<storage::rocksdb_eraser> eraser_;
 };
 
 // Half of the memory is the block cache, and half is two write buffers for each shard.
@@ -142,8 +154,7 @@ class rocksdb_disk final : public record_disk {
   rocksdb_disk(std::string dir, size_t shards) : dir_(std::move(dir)), shards_(shards) {}
 
   absl::StatusOr<std::unique_ptr<record_database>> create(const std::string& group) override {
-    std::error_code ignored;  // mkdtemp then fails too
-    std::filesystem::create_directory(dir_, ignored);
+    ::mkdir(dir_.c_str(), 0700);  // after an error, mkdtemp fails too
     auto path = absl::StrCat(dir_, "/", group, ".XXXXXX");
     if (::mkdtemp(path.data()) == nullptr) return absl::ErrnoToStatus(errno, dir_);
     auto made = std::make_unique<rocksdb_database>(std::move(path));
@@ -157,9 +168,7 @@ class rocksdb_disk final : public record_disk {
   }
 
   uint64_t free_bytes() override {
-    std::error_code why;
-    const auto space = std::filesystem::space(dir_, why);
-    return why ? UINT64_MAX : space.available;
+    return storage::free_bytes_at(*rocksdb::FileSystem::Default(), dir_);
   }
 
  private:
@@ -177,7 +186,8 @@ class rocksdb_disk final : public record_disk {
   }
 
   rocksdb::Options options() const {
-    rocksdb::Options o;
+    auto o = storage::common_rocksdb_options();
+    storage::rocksdb_eraser::erase_keys_too(o);
     o.create_if_missing = o.error_if_exists = true;
     o.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table_options()));
     o.compression = rocksdb::kNoCompression;
@@ -199,13 +209,7 @@ class rocksdb_disk final : public record_disk {
     o.max_open_files = 64;
     o.table_cache_numshardbits = 0;
     o.avoid_flush_during_shutdown = true;
-    o.max_bgerror_resume_count = 0;
     o.allow_fallocate = false;
-    o.max_manifest_file_size = 1 << 20;
-    o.stats_dump_period_sec = o.stats_persist_period_sec = 0;
-    o.info_log_level = rocksdb::WARN_LEVEL;
-    o.max_log_file_size = 1 << 20;
-    o.keep_log_file_num = 2;
     return o;
   }
 

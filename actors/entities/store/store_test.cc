@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <random>
+#include <set>
 #include <thread>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "actors/command_format.h"
 #include "actors/entities/store/fake_disk.h"
 #include "actors/entities/store/rocksdb_disk.h"
+#include "storage/rocksdb/erasure_checks.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -184,6 +186,75 @@ TEST_F(erasure_test, so_do_a_few_that_scans_keep_passing_over) {
   erase_first(count / 5);
   EXPECT_TRUE(
       shrinks_to(count * 9 / 10, [&] { map_->scan({}, [](auto, auto) { return false; }); }));
+}
+
+absl::Status remove_erased(record_store& from) {
+  return storage::finish_pass([&] { return from.remove_erased(); });
+}
+
+TEST(store_test, a_pass_leaves_no_erased_key_and_no_old_value_in_any_file) {
+  const auto dir = new_directory("erased");
+  const auto store = store_on_rocksdb(dir);
+  const auto map = store->make_map();
+  map->add("secret key", "value");
+  map->add("kept", "secret value");
+  ASSERT_EQ(remove_erased(*store), absl::OkStatus());
+  ASSERT_EQ(read_all(map->begin_reading()).size(), 2U);  // writes the cache
+  ASSERT_EQ(remove_erased(*store), absl::OkStatus());
+  ASSERT_NE(storage::files_with(dir, "secret key"), "");
+
+  map->remove("secret key");
+  map->exchange("kept", "new value");
+  ASSERT_EQ(remove_erased(*store), absl::OkStatus());
+  EXPECT_EQ(storage::files_with(dir, "secret"), "");
+  EXPECT_EQ(read_all(map->begin_reading()), (record_list{{"kept", "new value"}}));
+}
+
+// A map in two tables of one level. RocksDB 7.8 may lose an error at the step between them.
+class damaged_table_test : public testing::Test {
+ protected:
+  static constexpr int count = 700, record_bytes = 100'000;
+
+  void SetUp() override {
+    disk_->set_memory(64 << 20);
+    for (int i = 0; i < count; ++i)
+      map_->add(std::to_string(count * 10 + i), std::string(record_bytes, 'x'));
+    ASSERT_EQ(remove_erased(*store_), absl::OkStatus());
+    for (const auto& file : std::filesystem::recursive_directory_iterator(dir_))
+      if (file.path().extension() == ".sst" && file.file_size() > record_bytes)
+        tables_.insert(file.path());
+    ASSERT_EQ(tables_.size(), 2U);
+  }
+  void damage_first_record_of_second_table() {
+    std::fstream(*tables_.rbegin()).seekp(record_bytes / 2) << "damage";
+  }
+  void damage_last_record_of_first_table() {
+    std::fstream(*tables_.begin()).seekp(-record_bytes * 3 / 4, std::ios::end) << "damage";
+  }
+  void scan(bool is_backward) {
+    map_->scan({"0", "9", is_backward}, [](auto, auto) { return true; });
+  }
+
+  const std::string dir_ = new_directory("two_tables");
+  const std::shared_ptr<record_disk> disk_ = make_rocksdb_disk(dir_, 1);
+  const std::unique_ptr<record_store> store_ = make_disk_store(disk_, "entities-0", 8 << 10);
+  const std::unique_ptr<record_map> map_ = store_->make_map();
+  std::set<std::filesystem::path> tables_;
+};
+
+TEST_F(damaged_table_test, a_scan_fails_and_is_never_short) {
+  damage_first_record_of_second_table();
+  EXPECT_THROW(scan(/*is_backward=*/false), machine_storage_failure);
+}
+
+TEST_F(damaged_table_test, so_does_a_backward_scan) {
+  damage_last_record_of_first_table();
+  EXPECT_THROW(scan(/*is_backward=*/true), machine_storage_failure);
+}
+
+TEST_F(damaged_table_test, so_does_the_reader_of_a_snapshot) {
+  damage_first_record_of_second_table();
+  EXPECT_THROW(read_all(map_->begin_reading()), machine_storage_failure);
 }
 
 void expect_failure_of_damaged_files(bool prefetches) {

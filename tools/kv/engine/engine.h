@@ -40,6 +40,8 @@ class engine {
   void evaluate(troupe::machine::moment now, frames_view entries, frames& replacements);
   void set_time(log_time now);
   log_time due() const;
+  // Whether parts of deleted collections or databases wait for their removal, which is then due.
+  bool has_garbage() const { return executor_.has_garbage(); }
   void set_clock(log_time now) { clock_ = now; }
   troupe::machine::operations counts() const {
     return {writes_, reads_, data_.size() - data_.hidden_keys()};

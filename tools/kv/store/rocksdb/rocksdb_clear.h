@@ -12,7 +12,7 @@ namespace troupe::kv {
 // there. Then removes the tables in which all is deleted; RocksDB merges the few others soon. If it
 // had to merge them all, they would take disk space, and the time of walks, for long.
 //
-// The batch is durable then. Nothing else may write to the database meanwhile.
+// The batch is durable then. Nothing else may write to the database or compact it meanwhile.
 rocksdb::Status write_and_remove(rocksdb::DB& database, const rocksdb::WriteOptions& how,
                                  rocksdb::WriteBatch& batch, std::string_view begin,
                                  std::string_view end);

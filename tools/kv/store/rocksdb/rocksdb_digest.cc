@@ -3,10 +3,10 @@
 #include <stdexcept>
 
 #include "rocksdb/snapshot.h"
+#include "storage/rocksdb/rocksdb_reads.h"
 #include "tools/kv/format/big_endian.h"
 #include "tools/kv/snapshot/digest.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
-#include "tools/kv/store/rocksdb/rocksdb_walk.h"
 
 namespace troupe::kv {
 namespace {
@@ -37,7 +37,8 @@ class rocksdb_digest final : public digest {
       return true;
     };
     auto& db = state_.database();
-    check(walk(db, begin, in_pages ? pages_end : expiries_begin, visit, snapshot_.snapshot()),
+    check(storage::walk(db, begin, in_pages ? pages_end : expiries_begin, visit,
+                        snapshot_.snapshot()),
           db.GetName());
     return from_ != pages_end;
   }

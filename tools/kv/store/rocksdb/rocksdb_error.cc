@@ -11,15 +11,6 @@ std::string text_of(const std::string& path, const std::string& what) {
 
 }  // namespace
 
-absl::Status status_of(const rocksdb::Status& s, const std::string& path) {
-  if (s.ok()) return absl::OkStatus();
-  auto code = absl::StatusCode::kUnknown;
-  if (s.IsCorruption()) code = absl::StatusCode::kDataLoss;
-  if (s.IsNoSpace()) code = absl::StatusCode::kResourceExhausted;
-  if (s.IsNotSupported()) code = absl::StatusCode::kUnimplemented;
-  return {code, text_of(path, s.ToString())};
-}
-
 void check(const rocksdb::Status& s, const std::string& path) {
   if (s.ok()) return;
   if (s.IsCorruption()) throw_damaged(path, s.ToString());

@@ -4,8 +4,8 @@
 #include <stdexcept>
 #include <string>
 
-#include "absl/status/status.h"
 #include "rocksdb/status.h"
+#include "storage/rocksdb/rocksdb_status.h"
 
 namespace troupe::kv {
 
@@ -16,8 +16,8 @@ class rocksdb_damage final : public std::runtime_error {
   using runtime_error::runtime_error;
 };
 
-// kDataLoss where the database at `path` is corrupt, kResourceExhausted for a full disk.
-absl::Status status_of(const rocksdb::Status& s, const std::string& path);
+using storage::status_of;
+
 // Throws an error, unless `s` is OK. For corruption the error says what to do.
 void check(const rocksdb::Status& s, const std::string& path);
 [[noreturn]] void throw_damaged(const std::string& path, const std::string& what);

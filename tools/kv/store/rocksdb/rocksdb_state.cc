@@ -3,26 +3,18 @@
 #include "proto/trace.h"
 #include "rocksdb/write_batch.h"
 #include "storage/rocksdb/rocksdb_open.h"
+#include "storage/rocksdb/rocksdb_reads.h"
 #include "storage/try.h"
 #include "tools/kv/format/big_endian.h"
 #include "tools/kv/format/plain_bytes.h"
 #include "tools/kv/store/rocksdb/rocksdb_clear.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
-#include "tools/kv/store/rocksdb/rocksdb_walk.h"
 
 namespace troupe::kv {
 namespace {
 
 absl::Status no_state(const std::string& path, const char* what) {
   return absl::DataLossError("the database " + path + " is not the state of a machine: " + what);
-}
-
-// Empty if there is no such record.
-absl::StatusOr<std::string> read_record(rocksdb::DB& db, std::string_view key) {
-  std::string record;
-  const auto found = db.Get({}, key, &record);
-  if (!found.ok() && !found.IsNotFound()) return status_of(found, db.GetName());
-  return record;
 }
 
 // Gives `take` the records between two keys, with their names behind the prefix `begin`. False if
@@ -34,7 +26,7 @@ absl::StatusOr<bool> read_records(
   const auto visit = [&](std::string_view key, std::string_view record) {
     return valid = take(key.substr(begin.size()), record);
   };
-  TROUPE_TRY(status_of(walk(db, begin, end, visit), db.GetName()));
+  TROUPE_TRY(status_of(storage::walk(db, begin, end, visit), db.GetName()));
   return valid;
 }
 
@@ -48,7 +40,7 @@ absl::StatusOr<state_header> read_header(rocksdb::DB& db) {
     return *header;
   }
   if (!found.IsNotFound()) return status_of(found, db.GetName());
-  const auto it = std::unique_ptr<rocksdb::Iterator>(db.NewIterator(strict_reads()));
+  const auto it = std::unique_ptr<rocksdb::Iterator>(db.NewIterator(storage::strict_reads()));
   it->SeekToFirst();
   if (it->Valid()) return no_state(db.GetName(), "its header is missing");
   if (!it->status().ok()) return status_of(it->status(), db.GetName());
@@ -57,19 +49,20 @@ absl::StatusOr<state_header> read_header(rocksdb::DB& db) {
 
 // Reads all keys and pages if a release wrote the database last.
 absl::StatusOr<state_sizes> read_sizes(rocksdb::DB& db, const state_header& header) {
-  TROUPE_TRY_LET(const auto record, read_record(db, sizes_key));
+  TROUPE_TRY_LET(const auto record, storage::read_record(db, sizes_key));
   const auto known = from_bytes<state_sizes>(record);
   if (known && known->applied == header.applied) return *known;
   if (header.keys != 0)
     TROUPE_EVENT(info) << "measuring the " << header.keys << " keys of " << db.GetName();
   state_sizes sizes;
-  auto read = walk(db, data_begin, heads_end, [&](std::string_view key, std::string_view bytes) {
-    sizes.keys +=
-        name_of(key).key.size() + decode_head(bytes).value_or(head()).size + store::overhead;
-    return true;
-  });
+  auto read =
+      storage::walk(db, data_begin, heads_end, [&](std::string_view key, std::string_view bytes) {
+        sizes.keys +=
+            name_of(key).key.size() + decode_head(bytes).value_or(head()).size + store::overhead;
+        return true;
+      });
   if (read.ok())
-    read = walk(db, pages_begin, pages_end, [&](std::string_view, std::string_view page) {
+    read = storage::walk(db, pages_begin, pages_end, [&](std::string_view, std::string_view page) {
       return sizes.pages += rocksdb_pages::cost_of(page.size()), true;
     });
   if (!read.ok()) return status_of(read, db.GetName());
@@ -123,7 +116,7 @@ absl::Status rocksdb_state::load_pages() try {
 absl::Status rocksdb_state::load_sessions() {
   const rocksdb::Slice end(sessions_end);
   // No range deletion covers sessions.
-  rocksdb::ReadOptions o = strict_reads();
+  rocksdb::ReadOptions o = storage::strict_reads();
   o.iterate_upper_bound = &end;
   const auto it = std::unique_ptr<rocksdb::Iterator>(db_->NewIterator(o));
   std::vector<sessions::entry> all;
@@ -168,7 +161,7 @@ absl::Status rocksdb_state::load_watches_and_quotas() {
     return record.has_value();
   };
   TROUPE_TRY_LET(const bool valid, read_records(*db_, watches_begin, watches_end, take));
-  TROUPE_TRY_LET(written_quotas_, read_record(*db_, quotas_key));
+  TROUPE_TRY_LET(written_quotas_, storage::read_record(*db_, quotas_key));
   if (!valid || !rest_.limits.restore(written_quotas_))
     return no_state(db_->GetName(), "the watched keys or the quotas are corrupt");
   rest_.watched.restore(all);
@@ -191,7 +184,7 @@ absl::Status rocksdb_state::load_channels() {
 }
 
 absl::Status rocksdb_state::load_spaces() {
-  TROUPE_TRY_LET(written_spaces_, read_record(*db_, spaces_key));
+  TROUPE_TRY_LET(written_spaces_, storage::read_record(*db_, spaces_key));
   constexpr size_t each = sizeof(key_space) + sizeof(space_size);
   if (written_spaces_.size() % each != 0)
     return no_state(db_->GetName(), "the sizes of the databases are corrupt");
@@ -247,6 +240,7 @@ void rocksdb_state::commit(log_index applied) {
   // Keys and pages are cleared together, and one of them may have been few records.
   const bool cleared = data_.cleared() || pages_.cleared();
   clears_ += cleared;
+  if (cleared) eraser_.cancel();  // it would move new records into the tables that are removed
   data_.move_to(batch);
   pages_.move_to(batch);
   write_rest(batch);

@@ -19,6 +19,7 @@
 #include "absl/status/statusor.h"
 #include "rocksdb/db.h"
 #include "rocksdb/options.h"
+#include "storage/rocksdb/rocksdb_eraser.h"
 #include "tools/kv/engine/state.h"
 #include "tools/kv/store/rocksdb/rocksdb_pages.h"
 #include "tools/kv/store/rocksdb/rocksdb_records.h"
@@ -51,6 +52,7 @@ class rocksdb_state {
   // Takes effect with the next commit.
   void set_incarnation(uint64_t of_log) { header_.incarnation = of_log; }
   rocksdb::DB& database() { return *db_; }
+  storage::rocksdb_eraser& eraser() { return eraser_; }
   // How many commits have deleted all keys.
   uint64_t clears() const { return clears_; }
 
@@ -78,6 +80,7 @@ class rocksdb_state {
   bool has_shrunk();
 
   const std::unique_ptr<rocksdb::DB> db_;
+  storage::rocksdb_eraser eraser_{*db_, *db_->DefaultColumnFamily()};
   const size_t write_buffer_;
   state_header header_;
   rocksdb_pages pages_;

@@ -2,8 +2,6 @@
 // to be made anew. It never leaves some out silently.
 //
 // TROUPE_SEED=n runs seed n alone. A failure prints the table and the offset.
-#include "tools/kv/store/rocksdb/rocksdb_walk.h"
-
 #include <filesystem>
 #include <fstream>
 #include <random>

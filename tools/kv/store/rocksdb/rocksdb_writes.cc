@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <tuple>
 
+#include "storage/rocksdb/rocksdb_reads.h"
 #include "tools/kv/format/big_endian.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
-#include "tools/kv/store/rocksdb/rocksdb_walk.h"
 
 namespace troupe::kv {
 namespace {
@@ -92,7 +92,7 @@ void rocksdb_writes::drop_changes() {
 bool rocksdb_writes::erase_few() {
   const rocksdb::Slice end(end_);
   // These also see what a range deletion covers, which may be erased again.
-  rocksdb::ReadOptions o = strict_reads();
+  rocksdb::ReadOptions o = storage::strict_reads();
   o.iterate_upper_bound = &end;
   // The iterator gives up instead of walking through all records that were erased earlier and are
   // not cleared away yet.
@@ -125,7 +125,7 @@ void rocksdb_writes::walk(
     const bool replaced = next != last && *next == key;
     return go_on = replaced ? visit_changed() : visit(key, record);
   };
-  if (!cleared_) check(kv::walk(db_, begin, end, visit_stored), db_.GetName());
+  if (!cleared_) check(storage::walk(db_, begin, end, visit_stored), db_.GetName());
   while (go_on && next != last) go_on = visit_changed();
 }
 

@@ -1,30 +1,22 @@
-#include "tools/kv/store/rocksdb/rocksdb_walk.h"
+#include "storage/rocksdb/rocksdb_reads.h"
 
 #include <memory>
 #include <string>
 
-#include "absl/container/flat_hash_set.h"
-#include "rocksdb/table_properties.h"
+#include <absl/container/flat_hash_set.h>
+#include <rocksdb/table_properties.h>
 
-namespace troupe::kv {
+namespace troupe::storage {
 namespace {
 
-using iterator = std::unique_ptr<rocksdb::Iterator>;
-
 // Iterators with the same number read the same tables.
-std::string version_of(rocksdb::Iterator& it) {
+std::string super_version_of(rocksdb::Iterator& it) {
   std::string number;
   it.GetProperty("rocksdb.iterator.super-version-number", &number).PermitUncheckedError();
   return number;
 }
 
 }  // namespace
-
-rocksdb::ReadOptions strict_reads() {
-  rocksdb::ReadOptions o;
-  o.ignore_range_deletions = true;
-  return o;
-}
 
 // One iterator finds the records. Then a strict one passes through the same stretch, to report what
 // the first one may have lost. It skips the tables that the first one did not need, since after a
@@ -44,11 +36,11 @@ rocksdb::Status walk(rocksdb::DB& database, std::string_view begin, std::string_
   proving.table_filter = [&](const rocksdb::TableProperties& table) {
     return needed.contains(table.orig_file_number);
   };
-  iterator it, proof;
+  std::unique_ptr<rocksdb::Iterator> it, proof;
   do {
     it.reset(database.NewIterator(finding));
     proof.reset(database.NewIterator(proving));
-  } while (version_of(*it) != version_of(*proof));
+  } while (super_version_of(*it) != super_version_of(*proof));
 
   it->Seek(begin);
   while (it->Valid() && visit(it->key().ToStringView(), it->value().ToStringView())) it->Next();
@@ -58,4 +50,4 @@ rocksdb::Status walk(rocksdb::DB& database, std::string_view begin, std::string_
   return proof->status();
 }
 
-}  // namespace troupe::kv
+}  // namespace troupe::storage

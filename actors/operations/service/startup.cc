@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "absl/strings/escaping.h"
+#include "actors/operations/service/run.h"
 #include "actors/operations/service/service_manager.h"
 
 namespace troupe::service {
@@ -41,6 +42,7 @@ bool is_first_process() { return ::getpid() == 1; }
 }  // namespace
 
 startup::startup() {
+  raise_descriptor_limit();  // the replicas open their files before the service runs
   auto& all = all_startups();
   const std::lock_guard lock(all.mutex);
   ++all.count;

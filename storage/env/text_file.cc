@@ -3,7 +3,6 @@
 #include <iconv.h>
 
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
@@ -17,8 +16,9 @@
 namespace troupe::storage {
 namespace {
 
-absl::StatusOr<std::string> from_utf16(std::string in, const char* encoding) {
-  const iconv_t converter = ::iconv_open("UTF-8", encoding);
+// iconv takes the byte order from the byte-order mark, and drops the mark.
+absl::StatusOr<std::string> from_utf16(std::string in) {
+  const iconv_t converter = ::iconv_open("UTF-8", "UTF-16");
   // NOLINTNEXTLINE(performance-no-int-to-ptr): it is how iconv_open fails
   if (converter == reinterpret_cast<iconv_t>(-1))
     return absl::InvalidArgumentError(
@@ -35,13 +35,10 @@ absl::StatusOr<std::string> from_utf16(std::string in, const char* encoding) {
   return text;
 }
 
-// Windows writes UTF-16 where a program asks for "Unicode". Without a byte-order mark, the zero
-// byte of the first character tells the order.
-absl::StatusOr<std::string> as_utf8(const std::string& bytes) {
-  const size_t zero = bytes.find('\0');
-  if (bytes.starts_with("\xff\xfe") || zero == 1) return from_utf16(bytes, "UTF-16LE");
-  if (bytes.starts_with("\xfe\xff") || zero == 0) return from_utf16(bytes, "UTF-16BE");
-  return bytes;
+absl::Status error_of_reading(int code) {
+  const bool is_shortage = code == EMFILE || code == ENFILE || code == ENOMEM;
+  return {is_shortage ? absl::StatusCode::kResourceExhausted : absl::StatusCode::kInvalidArgument,
+          std::generic_category().message(code)};
 }
 
 }  // namespace
@@ -50,9 +47,9 @@ absl::StatusOr<std::string> read_bounded_file(const std::string& path, size_t ma
   std::error_code why;
   // A pipe might never end.
   if (!std::filesystem::is_regular_file(path, why))
-    return absl::InvalidArgumentError(why ? why.message() : "is not a file");
+    return why ? error_of_reading(why.value()) : absl::InvalidArgumentError("is not a file");
   std::ifstream file(path, std::ios::binary);
-  if (!file) return absl::InvalidArgumentError(std::strerror(errno));
+  if (!file) return error_of_reading(errno);
   std::string bytes(max_bytes + 1, '\0');
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   if (file.bad()) return absl::InvalidArgumentError("cannot be read");
@@ -61,8 +58,11 @@ absl::StatusOr<std::string> read_bounded_file(const std::string& path, size_t ma
 }
 
 absl::StatusOr<std::string> decode_text(const std::string& bytes) {
-  const auto text = as_utf8(bytes);
+  const bool is_utf16 = bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff");
+  const auto text = is_utf16 ? from_utf16(bytes) : bytes;
   if (!text.ok()) return text.status();
+  if (absl::StrContains(*text, '\0'))
+    return absl::InvalidArgumentError("has a zero byte; save it as plain text in UTF-8");
   return absl::StrReplaceAll(absl::StripPrefix(*text, "\xef\xbb\xbf"),
                              {{"\r\n", "\n"}, {"\r", "\n"}});
 }
@@ -79,6 +79,24 @@ absl::string_view trim_spaces(absl::string_view text) {
 
 bool is_comment(absl::string_view text) {
   return absl::StartsWith(text, "#") || absl::StartsWith(text, ";");
+}
+
+absl::string_view without_comment(absl::string_view line) {
+  line = trim_spaces(line);
+  if (is_comment(line)) return {};
+  char quote = 0;
+  for (size_t at = 0; at < line.size(); ++at) {
+    const char c = line[at];
+    if (quote != 0 && c == '\\')
+      ++at;
+    else if (quote != 0)
+      quote = c == quote ? '\0' : quote;
+    else if (c == '"' || c == '\'')
+      quote = c;
+    else if (c == '#' && trim_spaces(line.substr(0, at)).size() < at)
+      return trim_spaces(line.substr(0, at));
+  }
+  return line;
 }
 
 }  // namespace troupe::storage

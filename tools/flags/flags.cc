@@ -50,21 +50,6 @@ std::string normalize_value(const absl::CommandLineFlag& flag, const std::string
   return flag.IsOfType<bool>() ? options::normalize_switch(value) : value;
 }
 
-// How many letters must be inserted, removed, changed or swapped with the next one (the
-// Damerau-Levenshtein distance). Words are short and `most` is small, so plain recursion will do.
-size_t slips(std::string_view a, std::string_view b, size_t most) {
-  while (!a.empty() && !b.empty() && a.front() == b.front()) a.remove_prefix(1), b.remove_prefix(1);
-  if (a.empty() || b.empty()) return std::max(a.size(), b.size());
-  if (most == 0) return 1;
-  const auto rest = [&](size_t of_a, size_t of_b) {
-    return slips(a.substr(of_a), b.substr(of_b), most - 1);
-  };
-  auto least = std::min({rest(1, 0), rest(0, 1), rest(1, 1)});
-  if (a.size() > 1 && b.size() > 1 && a[0] == b[1] && a[1] == b[0])
-    least = std::min(least, rest(2, 2));
-  return least + 1;
-}
-
 // Describes the values that the flag takes.
 const char* kind_of_value(const absl::CommandLineFlag& flag) {
   if (flag.IsOfType<absl::Duration>()) return "a duration such as 5s or 150ms";
@@ -151,18 +136,12 @@ setting read_flag(const program& p, const flags_by_name& known, std::string_view
                           "; --help lists them"));
 }
 
-// Other programs may have variables with such names, as Kubernetes has for a service that is called
-// troupe. So only what looks like a slip is told, and nothing is refused.
 void warn_of_slips(const program& p, const flags_by_name& known) {
   std::vector<std::string> variables;
   for (const auto& [name, flag] : known)
     variables.push_back(p.variables + absl::AsciiStrToUpper(name));
-  for (char** v = environ; *v != nullptr; ++v) {
-    const std::string name(std::string_view(*v).substr(0, std::string_view(*v).find('=')));
-    if (!name.starts_with(p.variables) || std::ranges::count(variables, name) > 0) continue;
-    if (const auto meant = did_you_mean(name, variables); !meant.empty())
-      print_mistake(p.name, absl::StrCat(name, ": sets no flag", meant));
-  }
+  for (const auto& [name, hint] : options::misspelled_variables(p.variables, variables))
+    print_mistake(p.name, absl::StrCat(name, ": sets no flag", hint));
 }
 
 std::vector<setting> read_environment(const program& p, const flags_by_name& known) {
@@ -218,14 +197,6 @@ std::vector<known_flag> flags_of(const program& p) {
                    std::bind_front(&options::option::set, o)});
   std::ranges::sort(all, {}, &known_flag::name);
   return all;
-}
-
-std::string did_you_mean(std::string_view word, std::span<const std::string> known) {
-  constexpr size_t most = 2;
-  for (const auto& name : known)
-    if (slips(word, name, most) <= most && name.size() > most)
-      return absl::StrCat(", did you mean '", name, "'?");
-  return "";
 }
 
 std::vector<std::string> parse_flags(const program& p, int argc, char** argv) {

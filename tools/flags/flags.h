@@ -3,10 +3,10 @@
 #pragma once
 
 #include <functional>
-#include <span>
 #include <string>
 #include <vector>
 
+#include "actors/operations/options/misspelling.h"
 #include "actors/operations/options/option.h"
 
 namespace troupe::tools {
@@ -32,8 +32,7 @@ struct program {
 // Sorted by name. The defaults of options are their present values.
 std::vector<known_flag> flags_of(const program& p);
 
-// Returns ", did you mean 'WORD'?" when `word` is one of `known` with a typo, else nothing.
-std::string did_you_mean(std::string_view word, std::span<const std::string> known);
+using options::did_you_mean;
 
 // Sets the flags (--name=value, --name value, --switch, --noswitch) and returns the words that are
 // not flags; everything after "--" counts as such a word. Flags that the command line does not name

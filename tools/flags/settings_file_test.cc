@@ -36,7 +36,8 @@ TEST(settings_file_test, a_file_means_the_same_however_it_was_saved) {
   EXPECT_EQ(read(as_utf16(plain, true)), meant);
   EXPECT_EQ(read(as_utf16(plain, false)), meant);
   for (const bool little : {true, false})
-    EXPECT_EQ(read(as_utf16(plain, little).substr(2)), meant) << "no byte-order mark";
+    EXPECT_EQ(read(as_utf16(plain, little).substr(2)),
+              "has a zero byte; save it as plain text in UTF-8");
   EXPECT_EQ(read(absl::StrReplaceAll(plain, {{"\n", "\r\n"}})), meant);
   EXPECT_EQ(read(absl::StrReplaceAll(plain, {{"\n", "\r"}})), meant);
   EXPECT_EQ(read(absl::StrReplaceAll(plain, {{"\n", " \t\n"}})), meant);

@@ -11,6 +11,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "actors/operations/options/config_file.h"
+#include "actors/operations/options/misspelling.h"
 #include "actors/operations/options/option_table.h"
 #include "actors/runtime/compat/options.h"
 #include "actors/runtime/tuned_scheduler.h"
@@ -46,6 +48,18 @@ absl::Status check_other_groups(const caf::actor_system_config& config,
   return absl::OkStatus();
 }
 
+void warn_of_misspelled_variables(const std::vector<std::pair<std::string, option>>& known) {
+  std::vector<std::string> variables;
+  for (const auto& [name, o] : known) {
+    const auto& own = variables.emplace_back(compat::variable_of_option(name));
+    if (const auto of_node = compat::variable_of_option(o.name);
+        of_node != own && !compat::text_of_variable(o.name).empty())
+      TROUPE_EVENT(warn) << of_node << ": sets no option of a program; use " << own;
+  }
+  for (const auto& [name, hint] : options::misspelled_variables("TROUPE_", variables))
+    TROUPE_EVENT(warn) << absl::CHexEscape(name) << ": sets no option" << hint;
+}
+
 // `source` is the option or the variable that has the text.
 absl::Status set_from(const std::string& source, const std::string& text, const option& o) {
   if (o.set(text)) return absl::OkStatus();
@@ -64,9 +78,16 @@ host_config::host_config() {
 
 caf::error host_config::parse(int argc, char** argv) { return parse(argc, argv, nullptr); }
 
-// CAF's error does not always name the option, so each is tried alone.
 caf::error host_config::parse(int argc, char** argv, const char* file) {
-  auto why = compat::parse_command_line(*this, argc, argv, file);
+  const std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
+  const auto text = options::read_config_file(*this, arguments, file);
+  if (!text.ok()) {
+    std::cerr << text.status().message() << "\n";
+    std::_Exit(2);
+  }
+  std::istringstream lines(*text);
+  auto why = parse(arguments, lines);
+  // CAF's error does not always name the option, so each is tried alone.
   for (int i = 1; why && i < argc; ++i) {
     std::vector<std::string> words{argv[i]};
     if (i + 1 < argc && argv[i + 1][0] != '-') words.emplace_back(argv[i + 1]);
@@ -104,6 +125,7 @@ void add_options(caf::config_option_set& custom_options) {
 absl::StatusOr<member_options> options_of(const caf::actor_system_config& config) {
   options::option_values values;
   const auto known = options_of_programs(values);
+  warn_of_misspelled_variables(known);
   TROUPE_TRY(check_other_groups(config, known));
   std::set<std::string> given;
   for (const auto& [name, text] : compat::settings_as_text(config, "troupe")) {

@@ -1,4 +1,5 @@
 // What a CAF program gets of its command line and its configuration file.
+#include <fstream>
 #include <sstream>
 
 #include <gtest/gtest.h>
@@ -96,7 +97,49 @@ TEST(caf_options_test, a_variable_sets_what_the_config_leaves_out) {
   ::unsetenv("TROUPE_ADDRESS");
   ::unsetenv("TROUPE_REPLACE_AFTER");
 }
+
+TEST(caf_options_test, a_misspelled_variable_is_named_but_not_one_of_another_program) {
+  const auto log_with = [](const char* variable) {
+    ::setenv(variable, "1", 1);
+    testing::internal::CaptureStderr();
+    EXPECT_TRUE(parsed({"address=a:1"}).ok());
+    ::unsetenv(variable);
+    return testing::internal::GetCapturedStderr();
+  };
+  for (const auto& [variable, meant] : {std::pair("TROUPE_DATADIR", "TROUPE_DATA_DIR"),
+                                        {"troupe_data_dir", "TROUPE_DATA_DIR"},
+                                        {"TROUPE_API_TOKENS_FILE", "TROUPE_API_TOKEN_FILE"},
+                                        {"TROUPE_RAFT_ADDRESS", "use TROUPE_ADDRESS"}})
+    EXPECT_NE(log_with(variable).find(meant), std::string::npos) << variable;
+  for (const auto* variable : {"TROUPE_PORT", "TROUPE_SERVICE_HOST", "TROUPE_PORT_7101_TCP_ADDR",
+                               "TROUPE_CTL_NODE", "TROUPE_SEED", "TROUPE_ZONE"})
+    EXPECT_EQ(log_with(variable), "") << variable;
+}
 // NOLINTEND(concurrency-mt-unsafe)
+
+absl::StatusOr<member_options> parsed_from_disk(const std::string& bytes) {
+  std::string program = "program", flag = "--config-file=" + testing::TempDir() + "/config";
+  std::ofstream(flag.substr(flag.find('=') + 1), std::ios::binary) << bytes;
+  char* argv[] = {program.data(), flag.data()};
+  host_config config;
+  if (config.parse(2, argv)) return absl::AbortedError("CAF refuses it");
+  return options_of(config);
+}
+
+TEST(caf_options_test, a_file_has_the_encodings_and_comments_of_the_redis_nodes) {
+  const std::string text =
+      "# the shop\r\ntroupe { # ours\r\n; more\rdata-dir=\"/a\\\" #1\" # it's new\r\n}";
+  std::string utf16 = "\xff\xfe";
+  for (const char c : text) utf16 += {c, '\0'};
+  for (const auto& bytes : {text, "\xef\xbb\xbf" + text, "\u00a0" + text, utf16})
+    EXPECT_EQ(parsed_from_disk(bytes).value().data_dir, "/a\" #1");
+}
+
+TEST(caf_options_test, a_wrong_file_ends_the_program_for_good_and_its_line_is_named) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(static_cast<void>(parsed_from_disk("# one\ntroupe {\ndata-dir=/a\n}\n")),
+              testing::ExitedWithCode(2), "/config: .*line 3");
+}
 
 TEST(caf_options_test, a_mistake_is_named_as_the_option_is_spelled) {
   EXPECT_EQ(error_for({"keep-bytes=much"}),

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <charconv>
 #include <cstdlib>
+#include <sstream>
 
 #include "actors/runtime/compat/version.h"
 #include "caf/actor_system_config.hpp"
@@ -104,13 +105,40 @@ std::string text_of_option(const caf::actor_system_config& config, const std::st
   return text_of_variable(name);
 }
 
-caf::error parse_command_line(caf::actor_system_config& config, int argc, char** argv,
-                              const char* file) {
+const char* config_file_of_environment([[maybe_unused]] const caf::actor_system_config& config) {
 #if TROUPE_CAF_1
-  if (file != nullptr) config.config_file_path(file);
-  return config.parse(argc, argv);
+  const auto& declared = config.*&config_with_options::custom_options_;
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): Troupe sets no variable
+  return std::getenv(declared.qualified_name_lookup("global.config-file")->env_var_name_cstr());
 #else
-  return config.parse(argc, argv, file);
+  return nullptr;
+#endif
+}
+
+std::vector<std::string> usual_config_files(caf::actor_system_config& config, const char* file) {
+  if (file != nullptr) return {file};
+#if TROUPE_CAF_1
+  const auto paths = config.config_file_paths();
+  if (paths.empty()) return {"caf-application.conf"};
+  return {paths.begin(), paths.end()};
+#else
+  return {config.config_file_path};
+#endif
+}
+
+std::string error_in_config(const caf::actor_system_config& config, const std::string& text) {
+  std::istringstream source(text);
+  const auto parsed =
+      caf::actor_system_config::parse_config(source, config.*&config_with_options::custom_options_);
+  if (parsed) return "";
+#if TROUPE_CAF_1
+  return std::string(parsed.error().what());
+#else
+  const auto& context = parsed.error().context();
+  if (!context.match_elements<caf::settings>())
+    return caf::actor_system_config::render(parsed.error());
+  return "invalid syntax in line " +
+         std::to_string(caf::get_or(context.get_as<caf::settings>(0), "line", 0));
 #endif
 }
 

@@ -19,9 +19,12 @@ template <class T>
 void add_typed_option(caf::config_option_set& options, const std::string& group,
                       const std::string& name, const std::string& help);
 
-// A null `file` is CAF's usual one.
-caf::error parse_command_line(caf::actor_system_config& config, int argc, char** argv,
-                              const char* file);
+// The configuration file that a variable names, as CAF 1.x has it; null if none does.
+const char* config_file_of_environment(const caf::actor_system_config& config);
+// Where CAF looks for a configuration file that is not named. A null `file` is CAF's usual one.
+std::vector<std::string> usual_config_files(caf::actor_system_config& config, const char* file);
+// Why CAF refuses this text of a configuration file, with the line; empty if it does not.
+std::string error_in_config(const caf::actor_system_config& config, const std::string& text);
 
 // TROUPE_DATA_DIR for data-dir.
 std::string variable_of_option(std::string name);

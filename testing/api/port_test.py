@@ -108,6 +108,22 @@ class PortTest(unittest.TestCase):
                 answers += more
         self.assertEqual(answers.count(b'HTTP/1.1 200'), 2)
 
+    def test_a_page_of_another_origin_cannot_write_through_a_proxy_that_adds_the_token(self):
+        host, _ = self.start_with_tls('actor')
+        proxy = {'Authorization': 'Bearer ' + FIRST, 'Host': 'shop.example',
+                 'Content-Type': 'text/plain; application/json'}
+        other = {'Origin': 'http://other.shop.example'}
+        for headers, status in (
+                (other, 403), ({'Origin': 'null'}, 403), ({'Origin': 'http://shop.example:1'}, 403),
+                ({**other, 'Sec-Fetch-Site': 'same-site'}, 403),
+                ({'Origin': 'http://shop.example', 'Sec-Fetch-Site': 'cross-site'}, 403),
+                ({}, 200), ({'Origin': 'https://shop.example'}, 200),
+                ({**other, 'Sec-Fetch-Site': 'same-origin'}, 200),  # the proxy has changed Host
+                ({**other, 'Content-Type': 'application/json; charset=utf-8'}, 200)):
+            self.assertEqual(host.call('/shelf/put', **{**proxy, **headers})[0], status, headers)
+        self.assertEqual(host.call('/shelf/look', **proxy), (200, 4))
+        self.assertEqual(host.call('/shelf/put', method='OPTIONS', **proxy, **other)[0], 405)
+
     def test_a_response_has_the_date(self):
         host, = hosts.start(self, 'actor', 1)
         with contextlib.closing(host.connect()) as connection:
@@ -129,11 +145,14 @@ class PortTest(unittest.TestCase):
         self.assertEqual(statuses_until_closed(self.send(host, PUT + b'\r\n')), [])
         tokens.write_text(SECOND)
         nodes.await_until('the new token', lambda: status_with(SECOND) == 200)
+        tokens.write_text(f'short\n{FIRST}  # the shop\n{SECOND} mistyped')
+        nodes.await_until('the valid line', lambda: status_with(FIRST) == 200, 60)
+        self.assertEqual(status_with(SECOND), 401)
+        nodes.await_until('the warning', lambda: 'api-token-file: line 1' in host.log(), 60)
         tokens.unlink()
-        nodes.await_until('the warning', lambda: 'earlier tokens stay valid' in host.log())
-        self.assertEqual([status_with(FIRST), status_with(SECOND)], [401, 200])
+        nodes.await_until('the end of all tokens', lambda: status_with(FIRST) == 503, 60)
         tokens.write_text('')
-        nodes.await_until('the end of the last token', lambda: status_with(SECOND) == 401)
+        nodes.await_until('the empty file', lambda: status_with(FIRST) == 401, 60)
         host.kill()
         host.start()
         nodes.await_until('the start without a token', lambda: 'API port listens' in host.log(

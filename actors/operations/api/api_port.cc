@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
@@ -94,6 +95,21 @@ bool may_be_of_web_page(const http::request& r) {
          r.header("user-agent").starts_with("Mozilla/") && r.headers.contains("accept-language");
 }
 
+// A browser sends JSON to another origin only after a preflight, which this port never grants. Any
+// other POST must show that its page has the same origin. Over plain HTTP a browser sends no
+// Sec-Fetch-Site, but it always sends Origin.
+bool may_be_forged_post(const http::request& r) {
+  if (r.method != "POST") return false;
+  const auto site = r.header("sec-fetch-site"), origin = r.header("origin");
+  if (site.empty() && origin.empty()) return false;
+  const bool is_own = site.empty() ? absl::EndsWithIgnoreCase(origin, "://" + r.header("host"))
+                                   : site == "same-origin" || site == "none";
+  const auto type = r.header("content-type");
+  return !is_own &&
+         !absl::EqualsIgnoreCase(absl::StripAsciiWhitespace(type.substr(0, type.find(';'))),
+                                 "application/json");
+}
+
 condition_target condition_target_of(const api_operation& o) {
   if (!o.is_read) return condition_target::write;
   return o.has_tags ? condition_target::tagged_read : condition_target::untagged_read;
@@ -143,7 +159,7 @@ std::string api_port::fault_of_credentials() const {
 
 status_page_options api_port::with_readiness(const std::shared_ptr<api_port>& port,
                                              status_page_options pages) {
-  if (!port || port->fault_of_credentials().empty()) return pages;  // a fault never returns
+  if (!port) return pages;
   pages.why_unready = [weak = std::weak_ptr(port), of_program = pages.why_unready] {
     const auto open = weak.lock();
     const auto why = open ? open->fault_of_credentials() : "";
@@ -229,19 +245,25 @@ std::optional<http::reply> api_port::check(const http::request& head) {
   return std::nullopt;
 }
 
-// Any page may have a browser send a request to loopback, but with no token.
+// Any page may have a browser send a request to loopback, or to a proxy that adds the token.
 std::optional<http::reply> api_port::check_caller(const http::request& head) const {
   if (tokens_) {
-    if (tokens_->accepts(head.header("authorization"))) return std::nullopt;
-    if (!tokens_->fault().empty()) return api_error(503, "this host cannot read its tokens");
-    return with_header(api_error(401, "send a valid token as `Authorization: Bearer TOKEN`"),
-                       "WWW-Authenticate: Bearer");
+    if (!tokens_->accepts(head.header("authorization"))) return refusal_of_token();
+    if (may_be_forged_post(head))
+      return api_error(403, "a web page must send a POST with `Content-Type: application/json`");
+    return std::nullopt;
   }
   if (http::may_be_of_web_site(head.host) && !absl::EqualsIgnoreCase(head.host, own_name_))
     return api_error(421, "without api-token-file, use an IP address or `localhost`");
   if (may_be_of_web_page(head))
     return api_error(403, "without api-token-file, no web page may use this port");
   return std::nullopt;
+}
+
+http::reply api_port::refusal_of_token() const {
+  if (!tokens_->fault().empty()) return api_error(503, "this host cannot read its tokens");
+  return with_header(api_error(401, "send a valid token as `Authorization: Bearer TOKEN`"),
+                     "WWW-Authenticate: Bearer");
 }
 
 http::handler::pending api_port::handle(http::request whole, http::responder respond) {

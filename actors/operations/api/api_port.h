@@ -46,6 +46,7 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
 
   std::optional<http::reply> check(const http::request& head) override;
   std::optional<http::reply> check_caller(const http::request& head) const;
+  http::reply refusal_of_token() const;
   pending handle(http::request whole, http::responder respond) override;
   api_call route(const http::request& r, http::responder respond);
   void before_sleep() override;

@@ -23,39 +23,49 @@ std::string hash_of_token(absl::string_view token) {
   return {hash.begin(), hash.end()};
 }
 
-}  // namespace
+struct token_lines {
+  std::set<std::string> hashes;
+  absl::Status first_error;
+};
 
-absl::Status token_file::read() {
+absl::StatusOr<token_lines> read_tokens(const std::string& path) {
   constexpr size_t max_bytes = 64 << 10, min_token_bytes = 16;
-  TROUPE_TRY_LET(const auto bytes, storage::read_bounded_file(path_, max_bytes));
+  TROUPE_TRY_LET(const auto bytes, storage::read_bounded_file(path, max_bytes));
   if (bytes.size() > max_bytes) return absl::InvalidArgumentError("has more than 64 KiB");
   TROUPE_TRY_LET(const auto text, storage::decode_text(bytes));
-  std::set<std::string> found;
+  token_lines found;
   int number = 0;
   for (const auto line : absl::StrSplit(text, '\n')) {
     ++number;
-    const auto token = storage::trim_spaces(line);
-    if (token.empty() || storage::is_comment(token)) continue;
-    if (token.size() < min_token_bytes || !std::ranges::all_of(token, absl::ascii_isgraph))
-      return absl::InvalidArgumentError(absl::StrCat("line ", number, ": a token has at least ",
-                                                     min_token_bytes,
-                                                     " ASCII characters, and no space"));
-    found.insert(hash_of_token(token));
+    const auto token = storage::without_comment(line);
+    if (token.size() >= min_token_bytes && std::ranges::all_of(token, absl::ascii_isgraph))
+      found.hashes.insert(hash_of_token(token));
+    else if (!token.empty())
+      found.first_error.Update(absl::InvalidArgumentError(
+          absl::StrCat("line ", number, ": a token has at least ", min_token_bytes,
+                       " ASCII characters, and no space")));
   }
-  const std::lock_guard lock(mutex_);
-  if (found != hashes_) TROUPE_EVENT(info) << "tokens of the API port: " << found.size();
-  hashes_ = std::move(found);
-  return absl::OkStatus();
+  return found;
 }
 
+}  // namespace
+
 void token_file::refresh() {
-  const auto now = read();
-  const bool is_new = std::exchange(last_refresh_, now) != now;
+  auto found = read_tokens(path_);
+  // A flood of connections must not lock the callers out.
+  if (has_been_valid_ && absl::IsResourceExhausted(found.status())) return;
+  const auto error = found.ok() ? found->first_error : found.status();
+  has_been_valid_ |= error.ok();
+  if (std::exchange(last_error_, error) != error && !error.ok() && has_been_valid_)
+    TROUPE_EVENT(warn) << "api-token-file: " << error.message() << "; "
+                       << (found.ok() ? "only the tokens of valid lines are accepted"
+                                      : "no token is accepted");
+  const bool is_usable = found.ok() && has_been_valid_;
+  auto hashes = is_usable ? std::move(found->hashes) : std::set<std::string>();
   const std::lock_guard lock(mutex_);
-  if (!fault_.empty())
-    fault_ = std::string(now.message());
-  else if (is_new && !now.ok())
-    TROUPE_EVENT(warn) << "api-token-file: " << now.message() << "; the earlier tokens stay valid";
+  if (hashes != hashes_) TROUPE_EVENT(info) << "tokens of the API port: " << hashes.size();
+  hashes_ = std::move(hashes);
+  fault_ = is_usable ? "" : std::string(error.message());
 }
 
 std::string token_file::fault() const {

@@ -65,10 +65,10 @@ absl::StatusOr<std::ifstream> exporter::write() {
   const auto space = std::filesystem::space(data_dir_, error);
   if (!error && space.capacity != 0 && space.available < 2 * gauge_->get().used + MiB(256).value)
     return absl::ResourceExhaustedError("not enough free disk space; use `ctl export`");
-  std::filesystem::create_directory(scratch_, error);
+  const auto files = storage::make_posix_env();
+  TROUPE_TRY(files->create_dirs(scratch_));
   const absl::Cleanup remove = [this] { tidy_up(); };
 
-  const auto files = storage::make_posix_env();
   auto snapshot = open_newest_snapshot(*files, storage::snapshots_of(data_dir_));
   for (int attempt = 0; attempt < 10 && absl::IsNotFound(snapshot.status()); ++attempt)
     snapshot = open_newest_snapshot(*files, storage::snapshots_of(data_dir_));

@@ -1,5 +1,7 @@
 #include "actors/entities/machine/entity_store_option.h"
 
+#include <sys/stat.h>
+
 #include <filesystem>
 
 #include "proto/trace.h"
@@ -34,7 +36,7 @@ void entity_store_option::prepare_directory() {
       if (std::error_code kept; std::filesystem::remove_all(old->path(), kept) == 0 || kept)
         TROUPE_EVENT(warn) << "cannot remove " << old->path() << ": " << kept.message();
     }
-    if (is_on_disk_) std::filesystem::create_directory(dir_, why);
+    if (is_on_disk_) ::mkdir(dir_.c_str(), S_IRWXU);
   });
 }
 

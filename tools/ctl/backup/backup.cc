@@ -1,5 +1,6 @@
 #include "tools/ctl/backup/backup.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -138,8 +139,7 @@ absl::StatusOr<snapshot_name> export_snapshot(session& s, const std::string& fil
   const auto scratch = file + ".exporting", part = scratch + "/part";
   std::error_code error;
   std::filesystem::remove_all(scratch, error);  // of an earlier try
-  if (!std::filesystem::create_directory(scratch, error))
-    return absl::ErrnoToStatus(error ? error.value() : EEXIST, "make " + scratch);
+  if (::mkdir(scratch.c_str(), S_IRWXU) != 0) return absl::ErrnoToStatus(errno, "make " + scratch);
   const absl::Cleanup tidy_up = [&] { std::filesystem::remove_all(scratch, error); };
   const auto keep_nothing = [](uint64_t, std::string_view) { return absl::OkStatus(); };
   const auto convert = [&](storage::snapshot_reader& from) {

@@ -64,10 +64,11 @@ class Cluster(unittest.TestCase):
         return nodes.await_until(pattern, lambda: [
             m for m in self.members if re.search(pattern, log_of(m))], 90)
 
-    def assert_no_page_has_the_key(self):
+    def assert_no_page_has_the_key_or_error(self):
         for member in filter(runs, self.members):
             for path in '/cluster', '/status', '/healthz', '/readyz', '/may-stop', '/metrics':
-                self.assertNotRegex(str(pages.get(member.raft_port + 3, path)), r'\bann\b', path)
+                page = pages.get(member.raft_port + len(self.members), path)
+                self.assertNotRegex(str(page), r'\bann\b|a bug', path)
 
     def assert_one_node_hangs(self, request, named):
         first = self.found(3, watched=True)
@@ -78,7 +79,7 @@ class Cluster(unittest.TestCase):
         nodes.await_until('/healthz', lambda: pages.get(hung.raft_port + 3, '/healthz')[0] == 503)
         self.assertEqual([m.ask('add ann') for m in self.members], ['1', '2', '3'])
         self.assertIn('hangs in', ctl.run(first.raft_port, 'health', timeout=30)[1])
-        self.assert_no_page_has_the_key()
+        self.assert_no_page_has_the_key_or_error()
         nodes.await_until('the watchdog', lambda: all(
             pings(m) != (m is hung) for m in self.members), 60)
         self.assertEqual(hung.end(), 1)
@@ -134,6 +135,11 @@ class ActorTest(Cluster):
     def test_a_read_that_hangs_takes_one_node(self):
         self.assert_one_node_hangs('get ann hang', r'a read after entry \d+ \(look\)')
 
+    def test_the_text_of_an_exception_is_on_no_page(self):
+        self.found(1).ask('add ann throw')
+        self.await_log('a bug')
+        self.assert_no_page_has_the_key_or_error()
+
     def test_a_read_that_crashes_takes_one_node(self):
         self.found(3).tell('get ann abort')
         _, other = self.await_one_crash(r'a read after entry \d+ \(look\)')
@@ -159,6 +165,14 @@ class EntitiesTest(Cluster):
     def test_a_write_that_hangs_takes_one_replica(self):
         self.assert_one_node_hangs('add ann hang', r".*entry \d+ \(account/act, key 'ann'\)")
 
+    def test_the_pages_report_a_failing_timer_without_its_key_or_error(self):
+        node = self.found(1)
+        node.ask('later ann throw')
+        self.await_log('a bug')
+        nodes.await_until('the problem', lambda: 'it reports a problem' in pages.get(
+            node.raft_port + 1, '/status')[1], 90)
+        self.assert_no_page_has_the_key_or_error()
+
     def test_a_timer_that_crashes_is_parked_until_the_operator_retries_it(self):
         self.assertEqual(self.found(3).ask('later ann abort'), '0')
         crashed, other = self.await_one_crash(r".* \(account/timer/act, key 'ann'\)")
@@ -168,7 +182,7 @@ class EntitiesTest(Cluster):
         timer, = json.loads(ctl.do(other, 'entity', 'account', 'ann'))['timers']['first']
         self.assertEqual((timer['due_ms'], timer['message']['bug']), (None, 'abort'))
         self.assertIn(REFUSED, timer['error'])
-        self.assert_no_page_has_the_key()
+        self.assert_no_page_has_the_key_or_error()
         for member in self.members:
             member.kill()
             self.start(member, 'MENDED=1')

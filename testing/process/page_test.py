@@ -70,7 +70,6 @@ class PageTest(unittest.TestCase):
         self.await_shown('#followers tr', 'streaming')
         self.assertEqual(self.shown('#quorum .voter.lost'), [lost.number])
         self.assertEqual(self.shown('#quorum .group.lost'), [])
-        self.await_shown('#events li', f'no connection to node {lost.number}')
         # Each line of each plot has points: writes, reads, median and slowest write, the disk.
         nodes.await_until('the plots are live', lambda: self.page.run(
             '[...document.querySelectorAll("#plots path")]'
@@ -131,8 +130,8 @@ class PageTest(unittest.TestCase):
             f'showAll({json.dumps(cluster)}), '
             '[document.querySelectorAll(".injected").length, document.body.innerText]')
         self.assertEqual(injected, 0)
-        # The address and the version of each node, and lines of the log.
-        self.assertGreater(text.count('<b class=injected>!</b>'), 6)
+        # The address and the version of each node.
+        self.assertGreaterEqual(text.count('<b class=injected>!</b>'), 6)
 
     def test_a_disk_in_trouble(self):
         node, *_ = self.start()

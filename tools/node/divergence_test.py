@@ -59,7 +59,7 @@ class DivergenceTest(unittest.TestCase):
             self.assertEqual(ctl.run(wrong.raft_port, '--read=stale', 'get', 'k')[0], ctl.REFUSED)
             self.assertEqual(ctl.run(other.raft_port, 'snapshot', '3')[0], ctl.REFUSED)
             self.assertIn('troupe_machine_halted{reason="diverged"} 1', page(port, '/metrics'))
-            self.assertIn('node 3 has diverged', page(port, '/readyz'))
+            self.assertIn('the state machine has halted', page(port, '/readyz'))
             self.assertIn('node 3 has halted', ctl.run(other.raft_port, 'health')[1])
             wrong.kill()
             wrong.launch()

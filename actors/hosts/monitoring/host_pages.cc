@@ -11,10 +11,10 @@
 #include "actors/hosts/kind_monitor.h"
 #include "actors/hosts/monitoring/outage_watch.h"
 #include "actors/hosts/placement/announcement_json.h"
-#include "actors/operations/monitoring/last_lines.h"
 #include "actors/operations/monitoring/page_content.h"
 #include "actors/operations/monitoring/stall_detector.h"
 #include "actors/operations/status/json_text.h"
+#include "actors/operations/status/problem_summary.h"
 #include "actors/prometheus/host_metrics.h"
 #include "actors/protocol/edge/weak_handle.h"
 #include "actors/protocol/messages/version.h"
@@ -43,6 +43,19 @@ struct survey {
   json placement;  // null unless the hosts manage themselves
   json entities;   // null if it has none
 };
+
+// The text of a failed start, or of a reported problem, may be the program's from its first word.
+std::string public_problem(const group_health& g) {
+  if (g.state == group_state::failed) return absl::StrCat("it has failed; ", where_details_are);
+  if (g.state != group_state::degraded) return summary_of_problem(g.problem);
+  return g.own_problem.empty() ? g.problem
+                               : absl::StrCat("it reports a problem; ", where_details_are);
+}
+
+json public_placement(proto::Announcement last) {
+  for (auto& stuck : *last.mutable_stuck()) stuck.set_why(summary_of_problem(stuck.why()));
+  return planning::json_of(last);
+}
 
 json group_json(const group_health& g) {
   json voters = json::array();
@@ -96,7 +109,7 @@ class host_source final : public page_source {
   std::string why_unhealthy() override {
     auto why = host_fault(unhealthy_after);
     if (why.empty()) why = hung_replica();
-    return why.empty() ? vitals().worker_failure : why;
+    return why.empty() ? summary_of_problem(vitals().worker_failure) : why;
   }
 
   std::string why_unready() override {
@@ -114,9 +127,7 @@ class host_source final : public page_source {
 
   // The query is a part of the names that are wanted.
   std::string view_as_json(std::string_view query, const std::string& unready) override {
-    auto view = describe(query, max_shown_groups, unready);
-    view["lines"] = lines_.get();
-    return json_text(view);
+    return json_text(describe(query, max_shown_groups, unready));
   }
 
   // Asks all hosts, so that the answer is not older than the question.
@@ -136,7 +147,7 @@ class host_source final : public page_source {
 
   std::string host_fault(const stalls& limits) {
     const auto v = vitals();
-    if (!v.failure.empty()) return "the host has failed: " + v.failure;
+    if (!v.failure.empty()) return absl::StrCat("the host has failed; ", where_details_are);
     if (v.has_exited || v.is_stopping) return "the host is stopping";
     const std::lock_guard lock(stalls_mutex_);
     return stall_beyond(limits, stalls_);
@@ -149,7 +160,7 @@ class host_source final : public page_source {
     const auto hang_of = [](const metrics& m) { return m.hang; };
     for (const auto& r : host_vitals::replicas_of(*host))
       if (const auto why = r.node.ok() ? r.node->board()->read(hang_of) : ""; !why.empty())
-        return r.record.name() + ": " + why;
+        return r.record.name() + ": " + summary_of_problem(why);
     return "";
   }
 
@@ -171,11 +182,11 @@ class host_source final : public page_source {
     survey s{.at = std::chrono::steady_clock::now(), .hosts = host.hosts(), .disk = host.disk()};
     for (const auto& [id, address] : s.hosts)
       if (host.reaches(id)) s.answering.insert(id);
-    if (const auto last = host_vitals::announcement_of(host))
-      s.placement = planning::json_of(*last);
+    if (const auto last = host_vitals::announcement_of(host)) s.placement = public_placement(*last);
     if (const auto entities = host_vitals::entities_of(host))
       s.entities = json::parse(entities->json());
     s.groups = host_vitals::health_of(host);
+    for (auto& g : s.groups) g.problem = public_problem(g);
     s.why_unready = judge_readiness(host, s);
     std::ranges::sort(s.groups, is_worse);
     return s;
@@ -220,7 +231,6 @@ class host_source final : public page_source {
   const weak_handle<group_host> host_;
   const node_id id_;
   const group_series series_;
-  last_lines lines_;
 
   std::mutex stalls_mutex_;
   stalls stalls_;

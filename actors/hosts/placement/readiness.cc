@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/placement/announcement_json.h"
+#include "actors/operations/status/problem_summary.h"
 
 namespace troupe::planning {
 namespace {
@@ -64,7 +65,7 @@ std::string why_new_cluster_is_unready(const proto::Announcement& last, size_t e
   constexpr int max_obstacles = 3;
   auto why = absl::StrCat("host ", waiting->id(), " waits: ", waiting->awaits());
   for (int i = 0; i < std::min(last.stuck_size(), max_obstacles); ++i)
-    absl::StrAppend(&why, "; stuck: ", last.stuck(i).why());
+    absl::StrAppend(&why, "; stuck: ", summary_of_problem(last.stuck(i).why()));
   return why;
 }
 

@@ -9,6 +9,7 @@
 #include "actors/network/sockets.h"
 #include "actors/operations/http/listener.h"
 #include "actors/operations/http/worker.h"
+#include "proto/trace.h"
 #include "storage/try.h"
 
 namespace troupe::http {
@@ -17,7 +18,8 @@ namespace {
 http_response content_of(const page& make, const std::string& query) try {
   return make(query);
 } catch (const std::exception& e) {
-  return {500, absl::StrCat(e.what(), "\n")};
+  TROUPE_EVENT(warn) << "a status page has failed: " << e.what();
+  return {500, "The page has failed; the log has the cause.\n"};
 }
 
 class page_server final : public server, handler {

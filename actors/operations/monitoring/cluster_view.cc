@@ -4,8 +4,8 @@
 #include <map>
 #include <mutex>
 
-#include "actors/operations/monitoring/last_lines.h"
 #include "actors/operations/status/json_text.h"
+#include "actors/operations/status/problem_summary.h"
 #include "actors/operations/status/status_json.h"
 #include "actors/protocol/board/status.h"
 #include "actors/protocol/edge/weak_handle.h"
@@ -33,7 +33,7 @@ json json_of(const core::quorum& q) {
 }
 
 json json_of(const status& s, const std::string& machine) {
-  return {{"status", json::parse(status_json(s, machine))},
+  return {{"status", json::parse(public_status_json(s, machine))},
           {"write_times", s.write_times},
           {"sync_times", s.sync_times}};
 }
@@ -104,13 +104,11 @@ class cluster_view {
         {{"asked", here.id().value},
          {"nodes", nodes},
          {"quorums", quorums},
-         {"time_bounds", std::vector<uint64_t>(std::begin(time_bounds), std::end(time_bounds))},
-         {"lines", lines_.get()}});
+         {"time_bounds", std::vector<uint64_t>(std::begin(time_bounds), std::end(time_bounds))}});
   }
 
   const weak_handle<raft> node_;
   const std::string machine_;
-  last_lines lines_;
   std::mutex mutex_;  // held while the members are asked
   std::string seen_ = "{}";
   instant seen_at_;
@@ -118,6 +116,13 @@ class cluster_view {
 };
 
 }  // namespace
+
+std::string public_status_json(status s, const std::string& machine) {
+  s.obstacle = summary_of_problem(s.obstacle);
+  for (auto* text : {&s.state_lost, &s.machine.halted, &s.machine.problem})
+    if (!text->empty()) *text = where_details_are;
+  return status_json(s, machine);
+}
 
 std::function<std::string()> view_cluster(const raft& node, std::string machine) {
   const auto view = std::make_shared<cluster_view>(node, std::move(machine));

@@ -13,4 +13,7 @@ namespace troupe::monitoring {
 // members are asked twice a second at most.
 std::function<std::string()> view_cluster(const raft& node, std::string machine);
 
+// As status_json(), without the texts that may have a key or an error of the program.
+std::string public_status_json(status s, const std::string& machine);
+
 }  // namespace troupe::monitoring

@@ -5,7 +5,7 @@
 #include "actors/operations/monitoring/leader_changes.h"
 #include "actors/operations/monitoring/page_content.h"
 #include "actors/operations/monitoring/stall_detector.h"
-#include "actors/operations/status/status_json.h"
+#include "actors/operations/status/problem_summary.h"
 #include "actors/prometheus/raft_metrics.h"
 #include "actors/protocol/board/status.h"
 #include "storage/try.h"
@@ -33,10 +33,10 @@ class node_source final : public page_source {
 
   void look_for_stalls() override { stalled_.tick(); }
   std::string why_unhealthy() override {
-    return illness(board_->get(), stalled_.get(), longest_command_);
+    return summary_of_problem(illness(board_->get(), stalled_.get(), longest_command_));
   }
   std::string why_unready() override {
-    return hindrance(board_->get(), stalled_.get(), now(), timing_);
+    return summary_of_problem(hindrance(board_->get(), stalled_.get(), now(), timing_));
   }
   void add_metrics(exposition& to) override {
     to.counter("troupe_leader_changes_total", "Leader changes that the node has seen.",
@@ -46,7 +46,7 @@ class node_source final : public page_source {
     add_raft_metrics(board_->get(), board_->measured(), now(), to);
   }
   std::string status_as_json(const std::string& /*unready*/) override {
-    return status_json(status_of(*board_, now(), timing_), machine_);
+    return public_status_json(status_of(*board_, now(), timing_), machine_);
   }
   std::string view_as_json(std::string_view /*query*/, const std::string& /*unready*/) override {
     return cluster_();

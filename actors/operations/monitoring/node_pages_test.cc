@@ -5,6 +5,7 @@
 
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/status_pages.h"
+#include "proto/trace.h"
 
 namespace troupe {
 namespace {
@@ -27,6 +28,24 @@ TEST_F(node_pages_test, a_program_adds_its_metrics_and_its_own_reason_to_be_unre
   EXPECT_EQ(pages.respond("/readyz").body, "cold\n");
   EXPECT_EQ(pages.respond("/healthz").status, 200);
   EXPECT_EQ(pages.respond("/other").status, 404);
+}
+
+TEST_F(node_pages_test, no_page_has_a_text_of_the_program) {
+  const std::function<void(metrics&)> mishaps[] = {
+      [](metrics& m) { m.machine.problem = "ann's card"; },
+      [](metrics& m) { m.machine.halted = "ann's card"; },
+      [](metrics& m) { m.state_lost = "ann's card"; },
+      [](metrics& m) { m.hang = "the state machine hangs in entry 7 (pay, key 'ann's card')"; },
+      [](metrics& m) { m.life = node_life::failed, m.failure_text = "ann's card"; }};
+  start_cluster(1, members_of({1}));
+  for (const auto& mishap : mishaps) {
+    const auto pages = status_pages::of(nodes_[0]).value();
+    TROUPE_EVENT(warn) << "a handler threw: ann's card";
+    std::const_pointer_cast<observed>(nodes_[0].board())->post(mishap);
+    EXPECT_THAT(pages.respond("/status").body, testing::HasSubstr("see ctl"));
+    for (const auto* path : {"/", "/cluster", "/status", "/healthz", "/readyz", "/metrics"})
+      EXPECT_THAT(pages.respond(path).body, testing::Not(testing::HasSubstr("ann's"))) << path;
+  }
 }
 
 TEST_F(node_pages_test, the_pages_do_not_keep_their_node_running) {

@@ -14,9 +14,7 @@
 #include "actors/operations/monitoring/stall_detector.h"
 #include "actors/operations/service/periodic.h"
 #include "actors/operations/service/stop_signals.h"
-#include "actors/operations/status/json_text.h"
 #include "actors/prometheus/raft_metrics.h"
-#include "actors/protocol/recorder/key_text.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -57,19 +55,10 @@ http_response page_of(std::string_view html) {
 }
 
 http_response verdict(const std::string& fault) {
-  return fault.empty() ? http_response{200, "ok\n"}
-                       : http_response{503, without_keys(fault) + "\n"};
+  return fault.empty() ? http_response{200, "ok\n"} : http_response{503, fault + "\n"};
 }
 
-http_response json_response(std::string text) {
-  const auto hide_keys = [](int /*depth*/, auto /*event*/, nlohmann::json& value) {
-    if (value.is_string()) value = without_keys(value);
-    return true;
-  };
-  if (text.find(key_text_start) != text.npos)
-    text = json_text(nlohmann::json::parse(text, hide_keys));
-  return {200, std::move(text), "application/json"};
-}
+http_response json_response(std::string text) { return {200, std::move(text), "application/json"}; }
 
 std::string readiness_fault(const page_setup& s) {
   if (service::stop_signals::is_stopping()) return "the process is stopping";

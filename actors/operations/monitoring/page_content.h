@@ -9,7 +9,8 @@
 
 namespace troupe::monitoring {
 
-// Any thread may call its functions, several at a time.
+// Any thread may call its functions, several at a time. Anybody may read what they return, so it
+// has no key, state or error text of the program (status/problem_summary.h).
 class page_source {
  public:
   virtual ~page_source() = default;

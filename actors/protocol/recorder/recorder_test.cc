@@ -9,7 +9,6 @@
 
 #include "actors/node.h"
 #include "actors/protocol/recorder/activity_monitor.h"
-#include "actors/protocol/recorder/key_text.h"
 #include "actors/protocol/recorder/result_hasher.h"
 #include "caf/actor_system.hpp"
 #include "storage/on_disk.h"
@@ -211,15 +210,6 @@ TEST_F(recorder_test, a_fault_that_the_program_handles_is_no_crash) {
     run_watched([] { std::_Exit(std::raise(SIGSEGV)); });
   };
   EXPECT_EXIT(go_on(), testing::ExitedWithCode(0), "^$");
-}
-
-TEST(key_text_test, no_part_of_a_key_is_left_in_a_text_for_the_pages) {
-  const auto key = key_text("it's: key '\\");
-  EXPECT_EQ(line_without_keys("a: " + key + " and " + key + " fail: it's"),
-            "a: key (hidden) and key (hidden) fail");
-  for (size_t cut = key_text_start.size(); cut < key.size(); ++cut)
-    EXPECT_EQ(without_keys(key.substr(0, cut)), "key (hidden)");
-  EXPECT_EQ(line_without_keys("group 'a': lost"), "group 'a': lost");
 }
 
 }  // namespace

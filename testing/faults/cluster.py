@@ -29,7 +29,8 @@ def _members(hosts: Iterable[int]) -> list[str]:
 def _node(host: int, program: str) -> nodes.Node:
     address = partitions.address(host)
     node = nodes.Node([f'--id={host}', f'--cluster={",".join(_members(HOSTS))}',
-                       f'--client_address={address}:{_CLIENT_PORT}', *_FLAGS], _CLIENT_PORT)
+                       f'--client_address={address}:{_CLIENT_PORT}', '--protected_mode=false',
+                       *_FLAGS], _CLIENT_PORT)
     node.host = address
     node.program = program
     node.wrapper = ('ip', 'netns', 'exec', f'host{host}', *clocks.wrapper(),

@@ -120,7 +120,8 @@ def cluster(test: unittest.TestCase, count: int,
     found = []
     for i in range(1, count + 1):
         node = nodes.Node([f'--id={i}', f'--cluster={members}', '--insecure_raft_port',
-                           f'--client_address={address(i)}:6371', *timing], 6371)
+                           f'--client_address={address(i)}:6371', '--protected_mode=false',
+                           *timing], 6371)
         node.host = address(i)
         node.wrapper = ('ip', 'netns', 'exec', f'host{i}')
         test.addCleanup(node.discard)

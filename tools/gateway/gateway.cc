@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/listener.h"
+#include "actors/network/loopback.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/scoped_actor.hpp"
@@ -31,6 +32,11 @@ using news_atom = caf::publish_atom;  // of the message feed
 constexpr auto linger = std::chrono::milliseconds(20);
 constexpr std::string_view cannot_follow =
     "-NOLEADER this node cannot follow a leader; nothing happened, try another node\r\n";
+
+constexpr std::string_view denied =
+    "-DENIED this node is in protected mode, since clients need no password, and serves only its "
+    "own machine; start it with --users or --client_tls_ca, or with --protected_mode=false if only "
+    "trusted machines can reach it\r\n";
 
 port_kind port_of(const client& c) {
   return c.connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients;
@@ -172,10 +178,17 @@ void gateway::accept(connection_handle socket, port_kind at) {
     return;
   }
   client_socket own(this, socket, encryption::accept(options_.security));
-  if (clients_.size() >= shared_->max_clients) {
-    if (!own.shakes_hands()) own.send("-ERR max number of clients reached\r\n");
-    return own.drop();
+  const auto refuse = [&own](std::string_view error) {
+    if (!own.shakes_hands()) own.send(std::string(error));
+    own.drop();
+  };
+  if (const auto ip = remote_addr(socket);
+      options_.protected_mode && !is_loopback(ip) && needs_no_password(options_.users.get())) {
+    refusals_.add(clock().now(), {ip, "the node is in protected mode; see --users"});
+    return refuse(denied);
   }
+  if (clients_.size() >= shared_->max_clients)
+    return refuse("-ERR max number of clients reached\r\n");
   redis::client who{.id = ++seen_->accepted,
                     .counts = &seen_->commands,
                     .number = kv::client_number(node_, static_cast<uint64_t>(socket.id())),

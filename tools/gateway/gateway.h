@@ -44,6 +44,8 @@ struct gateway_options {
   std::string machine;                // where the node keeps the state, for STATUS
   std::shared_ptr<users_file> users;  // null: every client may do everything
   troupe::security security;          // of the connections
+  // While a client needs no password, only those of this machine are served.
+  bool protected_mode = true;
   size_t max_connections = 20000;
   duration deadline = std::chrono::seconds(10);  // after it, a write's outcome is unknown
   retry_options retries;

@@ -15,19 +15,17 @@ absl::Status failed(const std::string& path, const std::string& why) {
   return absl::InvalidArgumentError(absl::StrCat(path, ": ", why));
 }
 
-absl::StatusOr<std::shared_ptr<const redis::users>> read_users(const std::string& path) {
-  const auto bytes = storage::read_bounded_file(path, redis::users::max_bytes);
-  if (!bytes.ok()) return failed(path, std::string(bytes.status().message()));
-  auto users = redis::users::parse(*bytes);
-  if (!users.ok()) return failed(path, std::string(users.status().message()));
-  return users;
+absl::StatusOr<std::shared_ptr<const redis::users>> users_in(
+    const absl::StatusOr<std::string>& bytes) {
+  if (!bytes.ok()) return bytes.status();
+  return redis::users::parse(*bytes);
 }
 
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<users_file>> users_file::open(const std::string& path) {
-  auto users = read_users(path);
-  if (!users.ok()) return users.status();
+  auto users = users_in(storage::read_bounded_file(path, redis::users::max_bytes));
+  if (!users.ok()) return failed(path, std::string(users.status().message()));
   return std::shared_ptr<users_file>(new users_file(path, *std::move(users)));
 }
 
@@ -53,15 +51,26 @@ void users_file::serve() {
 }
 
 absl::Status users_file::read_again() {
-  auto users = read_users(path_);
+  const auto bytes = storage::read_bounded_file(path_, redis::users::max_bytes);
+  auto users = users_in(bytes);
   if (!users.ok()) {
-    const auto why = absl::StrCat(users.status().message(), "; the previous users stay in effect");
-    TROUPE_EVENT(warn) << why;
-    return absl::InvalidArgumentError(why);
+    const bool is_unknown = absl::IsResourceExhausted(bytes.status());
+    if (!is_unknown) users_.set(users_.get()->unchanged_in(bytes.value_or("")));
+    auto why = failed(
+        path_, absl::StrCat(users.status().message(), "; ",
+                            is_unknown ? "load it again" : "only unchanged users stay in effect"));
+    TROUPE_EVENT(warn) << why.message();
+    return why;
   }
   TROUPE_EVENT(info) << path_ << ": " << (*users)->all().size() << " users loaded";
   users_.set(*std::move(users));
   return absl::OkStatus();
+}
+
+bool needs_no_password(const users_file* file) {
+  redis::access fresh;
+  if (file != nullptr) fresh.adopt(file->users().get());
+  return fresh.who() != nullptr;
 }
 
 }  // namespace troupe::tools

@@ -22,7 +22,7 @@ class users_file : public std::enable_shared_from_this<users_file> {
 
   // Reads the file again and calls `tell`, in a thread of its own because the disk may hang. All
   // who ask while it reads wait for one more reading. After an error, which goes to the log too,
-  // the users from before stay in force.
+  // only the users that the file still has unchanged stay in force.
   void reload(told tell);
 
   const redis::current_users& users() const { return users_; }
@@ -40,5 +40,8 @@ class users_file : public std::enable_shared_from_this<users_file> {
   std::vector<told> waiting_;
   bool reading_ = false;
 };
+
+// Whether a client is served without a login. Null stands for a node without the file.
+bool needs_no_password(const users_file* file);
 
 }  // namespace troupe::tools

@@ -19,6 +19,9 @@ ABSL_FLAG(troupe::tools::path, client_tls_ca, {},
 ABSL_FLAG(troupe::tools::path, users, {},
           "ACL file for Redis clients, in Redis' syntax; reloaded on SIGHUP and by ACL LOAD (all "
           "clients may do everything)");
+ABSL_FLAG(bool, protected_mode, true,
+          "refuse Redis clients of other machines while they need neither a password nor a "
+          "certificate; false is insecure");
 
 namespace troupe::tools {
 namespace {
@@ -55,6 +58,7 @@ absl::StatusOr<access> read_access(const options::option_values& given) {
                               absl::GetFlag(FLAGS_client_tls_key).text,
                               absl::GetFlag(FLAGS_client_tls_ca).text};
   TROUPE_TRY_LET(a.clients.tls, load_tls("client_tls", for_clients, /*anybody=*/true));
+  a.protected_mode = absl::GetFlag(FLAGS_protected_mode) && for_clients.authorities.empty();
   if (const auto file = absl::GetFlag(FLAGS_users).text; !file.empty()) {
     auto users = users_file::open(file);
     if (!users.ok())

@@ -1,5 +1,5 @@
 // The flags that say who may talk to the node: --network and --tls_… for other nodes and operators,
-// --client_tls_… and --users for Redis clients.
+// --client_tls_…, --users and --protected_mode for Redis clients.
 #pragma once
 
 #include <chrono>
@@ -20,6 +20,7 @@ struct access {
   security clients;                   // of those to Redis clients
   std::shared_ptr<users_file> users;  // null: every Redis client may do everything
   chosen_network network = {};
+  bool protected_mode = true;  // as in gateway_options
 };
 
 absl::StatusOr<access> read_access(const options::option_values& given);

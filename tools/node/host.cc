@@ -209,6 +209,7 @@ class real_host final : public host {
     g.at = flags_.client_address;
     g.users = flags_.access.users;
     g.security = flags_.access.clients;
+    g.protected_mode = flags_.access.protected_mode;
     g.max_connections = client_connections(flags_.nodes_in_process, flags_.on_rocksdb);
     g.invited = links_.invited;
     g.memory = links_.gauge;

@@ -53,6 +53,9 @@ void warn_of_strangers(const node_flags& n) {
     warn(n, absl::StrCat("NO TLS for Redis clients: others can read what they send to ",
                          n.client_address.host, ":", n.client_address.port,
                          "; see --client_tls_cert, and --users for who may do what"));
+  if (n.access.protected_mode && needs_no_password(n.access.users.get()) &&
+      listens_beyond_loopback(n.client_address))
+    warn(n, "PROTECTED MODE: Redis clients of other machines are refused; see --users");
   for (const auto& text : access_warnings(n.access)) warn(n, text);
 }
 

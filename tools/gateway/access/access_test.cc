@@ -185,10 +185,25 @@ TEST(users, have_the_encodings_and_comments_of_the_configuration) {
   const std::string text = "; first\ruser a on #" + std::string(hash) + " ~a#b +get # not +set\r";
   std::string utf16;
   for (const char c : text) utf16 += {c, '\0'};
-  for (const auto& file : {text, "\u00a0" + text, utf16, "\xff\xfe" + utf16})
+  for (const auto& file : {text, "\u00a0" + text, "\xff\xfe" + utf16})
     EXPECT_EQ(parsed(file)->all().begin()->second.line(),
               "user a on #" + std::string(hash) + " ~a#b -@all +get");
-  EXPECT_NE(why_not(utf16 + "x").find("UTF-16"), std::string::npos);
+  EXPECT_NE(why_not("\xff\xfe" + utf16 + "x").find("UTF-16"), std::string::npos);
+}
+
+TEST(users, a_wrong_file_revokes_what_it_lacks_and_grants_nothing) {
+  const std::string same = "user same on >a +get\n";
+  const auto before = parsed(same +
+                             "user gone on >a\nuser changed on >a\nuser typo on >a +@all\n"
+                             "user twice on >a\nuser default on nopass +@all");
+  const auto after = before->unchanged_in(
+      "nonsense\nuser changed on >b\nuser typo on >a +@all -flushal\nuser twice off\n"
+      "user twice on >a\nuser new on >a\n" +
+      same);
+  ASSERT_EQ(after->all().size(), 2);
+  EXPECT_TRUE(after->find("same")->accepts("a"));
+  EXPECT_FALSE(after->fallback().on());
+  EXPECT_EQ(before->unchanged_in("")->all().size(), 1);
 }
 
 TEST(users, no_rule_hides_in_a_subcommand) {

@@ -1,6 +1,7 @@
 #include "tools/gateway/access/users.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "storage/env/text_file.h"
@@ -37,6 +38,27 @@ absl::StatusOr<std::shared_ptr<const users>> users::parse(std::string_view file)
   if (parsed->all_.empty()) return refused("there is no user in it");
   parsed->all_.try_emplace("default", "default");
   return std::shared_ptr<const users>(std::move(parsed));
+}
+
+std::shared_ptr<const users> users::unchanged_in(std::string_view file) const {
+  // A cut line might lack a rule that takes a right away.
+  if (file.size() > max_bytes) file = file.substr(0, file.rfind('\n') + 1);
+  const auto text = storage::decode_text(std::string(file)).value_or("");
+  auto kept = std::make_shared<users>();
+  std::set<std::string> seen;
+  for (std::string_view rest = text; !rest.empty();) {
+    users of_line;
+    const bool is_valid = of_line.add(cut(rest, "\n")).empty();
+    for (const auto& [name, now] : of_line.all_) {
+      const user* before = find(name);
+      if (seen.insert(name).second && is_valid && before != nullptr && before->line() == now.line())
+        kept->all_.emplace(name, now);
+      else
+        kept->all_.erase(name);
+    }
+  }
+  kept->all_.try_emplace("default", "default");
+  return kept;
 }
 
 // Returns why the line is refused, or nothing.

@@ -29,6 +29,10 @@ class users {
   // The only user is `default`, who needs no password and may do everything.
   static const std::shared_ptr<const users>& everyone();
 
+  // What stays in force after a `file` that parse() refuses: those of these users whom it has with
+  // the same rules, on one valid line. So such a file revokes, but grants nothing.
+  std::shared_ptr<const users> unchanged_in(std::string_view file) const;
+
   // Null if there is none of this name.
   const user* find(std::string_view name) const;
   // For whom clients speak that did not log in. In a file that does not name it, it is off. (In

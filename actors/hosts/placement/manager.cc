@@ -44,6 +44,7 @@ class manager {
   void on_tick() {
     if (host_.is_stopping()) return self_->quit();
     tick_.set(self_, now() + tick_interval);
+    for (const auto& [id, address] : host_.links->addresses()) known_since_.try_emplace(id, now());
     if (host_.is_lone_newcomer()) {
       if (now() < host_.end_of_listening() || !host_.links->identity()->stranger().empty()) return;
       host_.links->identity()->adopt(host_.own_or_new_cluster_id());
@@ -112,6 +113,8 @@ class manager {
 
   void on_survey(const std::map<std::string, replica_move>& running, host_survey survey) {
     if (!survey.has_answered(host_.id)) return end_pass();
+    for (const auto& host : cluster_map_.hosts())
+      known_since_.try_emplace(node_id(host.id()), now());
     drop_estranged_hosts(survey);
     introduce_new_disks(survey);
     for (const auto& [id, reply] : survey.replies) surveyed_replicas_ += reply.replicas_size();
@@ -188,9 +191,11 @@ class manager {
 
   // -- the survey --
 
+  // A host that has just joined has had no time to answer, however long this one has run.
   duration silence_of(node_id id) const {
     const auto context = host_.context.lock();
-    return context ? now() - std::max(context->pulses.last(id), host_.started) : duration();
+    const auto since = known_since_.contains(id) ? known_since_.at(id) : host_.started;
+    return context ? now() - std::max(context->pulses.last(id), since) : duration();
   }
 
   // Hosts of an earlier cluster at the same addresses count as down.
@@ -281,6 +286,7 @@ class manager {
   move_runner runner_{self_, hosts_};
   group_jobs jobs_{host_};
   cluster_reader reader_{host_.replace_after};
+  std::map<node_id, instant> known_since_;  // also noted while another host is the planner
   alarm tick_;
   instant next_pass_;
   int passes_cut_off_ = 0;

@@ -190,6 +190,25 @@ TEST_F(manager_test, a_dead_host_is_replaced_neither_early_nor_never_while_plann
   EXPECT_TRUE(becomes_true([&] { return last().cluster_map().hosts_size() == 3; }));
 }
 
+TEST_F(manager_test, the_silence_of_a_new_host_counts_from_its_join) {
+  replace_after_ = 3s;
+  start_cluster(3);
+  ASSERT_TRUE(comes_to_rest_with({{1, 5}, {2, 5}, {3, 5}}));
+  const auto old_enough = steady_clock::now() + replace_after_;
+  ASSERT_TRUE(becomes_true([&] { return steady_clock::now() > old_enough; }));
+  const auto version = last().cluster_map().version();
+  proto::ClusterMapCommand command;
+  command.mutable_join()->set_address("silent");
+  command.mutable_join()->set_join_token(1);
+  const auto joined = steady_clock::now();
+  ASSERT_TRUE(write(system_group, command.SerializeAsString()));
+  EXPECT_TRUE(becomes_true([&] {
+    const auto now = last().cluster_map();
+    return now.version() > version + 1 && now.hosts_size() == 3;
+  }));
+  EXPECT_GE(steady_clock::now() - joined, replace_after_);
+}
+
 TEST_F(manager_test, a_host_that_returns_after_its_replacement_is_cleaned_and_used_again) {
   zones_ = {{1, "a"}, {2, "b"}, {3, "c"}, {4, "a"}};
   start_cluster(4);

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "actors/operations/service/detached_call.h"
 #include "actors/operations/service/periodic.h"
 #include "actors/protocol/recorder/crash_signals.h"
 #include "caf/send.hpp"
@@ -46,6 +47,7 @@ worker_threads::worker_threads(caf::actor_addr receiver) : shared_(std::make_sha
 }
 
 worker_threads::~worker_threads() {
+  service::detached_call::guard_exit();
   std::deque<job> dropped;
   const std::lock_guard lock(shared_->mutex);
   shared_->receiver = nullptr;
@@ -54,6 +56,9 @@ worker_threads::~worker_threads() {
 }
 
 absl::Status worker_threads::run(job work) {
+  work = [call = std::make_shared<service::detached_call>(), inner = std::move(work)] {
+    return inner();
+  };
   if (const std::lock_guard lock(shared_->mutex); shared_->jobs.size() < shared_->idle) {
     shared_->jobs.push_back(std::move(work));
     shared_->changed.notify_one();

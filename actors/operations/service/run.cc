@@ -5,8 +5,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cstdio>
-#include <cstdlib>
 #include <future>
 #include <iostream>
 #include <optional>
@@ -15,6 +13,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "actors/network/certificate_watcher.h"
+#include "actors/operations/service/detached_call.h"
 #include "actors/operations/service/periodic.h"
 #include "actors/operations/service/startup.h"
 #include "actors/operations/status/resident_memory.h"
@@ -25,14 +24,6 @@
 namespace troupe {
 namespace service {
 namespace {
-
-// Other threads still run, so no static object is destroyed. One of them may hold the lock of
-// stdin.
-[[noreturn]] void exit_now(int code) {
-  std::cout.flush();
-  static_cast<void>(std::fflush(stdout));
-  std::quick_exit(code);
-}
 
 void start_or_exit(const auto& start) {
   if (const auto started = start_threads(start); !started.ok()) exit_with_error(started);
@@ -71,6 +62,9 @@ void serve(const subject& what, const service_hooks& hooks, stop_signals& signal
   const bool has_closed = what.shut_down();
   if (const auto why = what.failure(); !why.empty()) exit_with_error(absl::AbortedError(why));
   if (!has_closed) exit_with_error(absl::DeadlineExceededError("the files are not closed in time"));
+  // A task that ignores should_stop() may use the caller's variables, which a return would destroy.
+  if (stop_signals::is_stopping() && !detached_call::have_all_ended(std::chrono::seconds(1)))
+    exit_now(0);
 }
 
 }  // namespace

@@ -46,13 +46,6 @@ shared_secret secret_of(absl::string_view text) {
       derive_from_secret(text, "troupe psk key")};
 }
 
-absl::string_view without_remark(absl::string_view line) {
-  const auto text = storage::trim_spaces(line);
-  if (storage::is_comment(text)) return {};
-  const auto word = text.substr(0, text.find_first_of(" \t"));
-  return storage::is_comment(storage::trim_spaces(text.substr(word.size()))) ? word : text;
-}
-
 absl::Status read_secret_lines(const std::string& path, std::vector<shared_secret>& into) {
   // A failed connection is tried again with each secret.
   constexpr size_t max_bytes = 64 << 10, max_secrets = 64;
@@ -63,7 +56,7 @@ absl::Status read_secret_lines(const std::string& path, std::vector<shared_secre
   int number = 0;
   for (const auto line : absl::StrSplit(text, '\n')) {
     ++number;
-    const auto secret = without_remark(line);
+    const auto secret = storage::without_comment(line);
     if (secret.empty()) continue;
     if (into.size() == max_secrets) return absl::InvalidArgumentError("has more than 64 secrets");
     if (is_strong_secret(secret))

@@ -18,6 +18,7 @@ gateways::door gateways::connect(node_id to, connection::listener told) {
   if (served_[to] != node.incarnation) {
     tools::gateway_options o;
     o.at.port = port;
+    o.protected_mode = false;  // the simulated clients are not on loopback
     o.deadline = deadline + slow_;
     o.retries = {retries_, to.value << 32 | node.incarnation,
                  [board = std::weak_ptr(nodes_.handle_of(to).board())] {

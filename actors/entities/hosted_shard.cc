@@ -92,6 +92,7 @@ class hosted_shard final : public machine, public wrapper_hooks {
     current_->set_leader(leader, follows_outage);
   }
   std::string_view predecessor() const override { return current_->predecessor(); }
+  bool awaits_release() const override { return current_->awaits_release(); }
   void set_clock(log_time now) override { current_->set_clock(now); }
   log_time time_of_state() const override { return current_->time_of_state(); }
   log_time due() const override { return current_->due(); }

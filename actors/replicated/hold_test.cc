@@ -131,6 +131,13 @@ TEST_F(actor_hold_test, a_snapshot_before_the_first_leader_keeps_the_hold) {
   EXPECT_EQ(work(), (counts{0, 0, 0}));
 }
 
+TEST_F(actor_hold_test, the_batch_with_which_a_recovery_repeats_the_time_releases_nothing) {
+  begin_new_cluster();
+  pass(0);
+  pass(5000, /*follows_outage=*/true);
+  EXPECT_EQ(work(), (counts{0, 0, 0}));
+}
+
 TEST_F(actor_hold_test, a_cluster_that_an_older_release_has_begun_replays_without_a_hold) {
   begin_new_cluster();
   pass(5000);

@@ -61,10 +61,11 @@ void library_machine::begin_new_cluster(log_index last) {
   library_.clock.set_leader({});
 }
 
-// A new cluster's first batch with a time is a core::outage_entry, unless a release before 0.8.0
-// has written it.
+// The first leader of a restored cluster begins with a core::outage_entry, unless it is of a
+// release before 0.8.0. Then the time rises without one. The batch that `ctl recover` has put
+// before it only repeats the old time, and decides nothing.
 void library_machine::set_leader(leader_id leader, bool follows_outage) {
-  agenda_.decide_hold(follows_outage);
+  if (follows_outage) agenda_.decide_hold(true);
   library_.clock.set_leader(leader);
   if (follows_outage) library_.clock.note_outage();
 }
@@ -76,7 +77,10 @@ void library_machine::set_leader(leader_id leader, bool follows_outage) {
 void library_machine::set_time(log_time now) {
   const auto outage_ms = library_.clock.advance(now);
   if (library_.clock.has_begun() || program_.is_shard) library_.keys.postpone(outage_ms);
-  if (now > agenda_.now()) library_.keys.expire(now);
+  if (now > agenda_.now()) {
+    library_.keys.expire(now);
+    agenda_.decide_hold(false);
+  }
   agenda_.set_time(now);
 }
 

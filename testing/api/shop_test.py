@@ -361,14 +361,24 @@ class ShopTest(unittest.TestCase):
         self.assertEqual((code, '`release`' in said), (ctl.DONE, True), said)
         self.await_held_charges(host, 'bob-1', 'dan-1')
         ctl.do(host, 'release')
-        nodes.await_until('the charges', lambda: len(self.payments.charges) == 2, 120)
+        for order in 'bob-1', 'dan-1':
+            nodes.await_until('a paid order', lambda view=f'/order/{order}/view':
+                              self.insist(view) == 'paid', 120)
         ctl.do(host, 'health')
 
         host.kill()
         self.assertIn('`ctl release`', ctl.run(0, 'recover', f'{host.directory}/data', '--yes')[1])
+        host.command.append('--troupe.leader-restore=false')
         host.start()
-        nodes.await_until('the advice', lambda: 'run `ctl release`' in
-                          ctl.run(host.raft_port, 'health')[1], 120)
+        self.payments.attempts.clear()
+        self.begin_purchase('eve')
+        self.await_held_charges(host, 'eve-1')
+
+    def test_a_held_cluster_bars_older_releases_although_it_upgrades_manually(self):
+        host = self.restore_first_release(1, '--troupe.manual-upgrade')
+        self.await_held_charges(host, 'bob-1')
+        groups = json.loads(ctl.do(host, '--json', 'versions'))['groups']
+        self.assertGreaterEqual(min(group['cluster_version'] for group in groups.values()), 7)
 
     def test_the_orders_of_the_first_release_open_and_those_under_way_end(self):
         ctl.do(self.restore_first_release(1), 'release')

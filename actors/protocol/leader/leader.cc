@@ -10,6 +10,15 @@
 #include "proto/trace.h"
 
 namespace troupe {
+namespace {
+
+// Whether the log is as a restore or recovery has left it: a seed, and one entry after it.
+bool is_first_after_restore(const leader_options& o) {
+  return o.log.purged() && o.tail.last.index == o.log.purged().index.next() &&
+         o.members.nodes().size() == 1 && !o.members.founding();
+}
+
+}  // namespace
 
 leader::leader(handle::pointer self, options o)
     : self_(self),
@@ -86,14 +95,19 @@ void leader::begin() {
   self_->send(node().store, watch_news{});
   follow(std::exchange(options_.peers, {}));  // a handle that is kept would keep its link open
   // A sole member resumes leading under its old id, so nothing else in the log shows its restart.
-  // After a restore the log has no time yet, and this entry makes the machine hold its timers.
-  // Only the library's machines ask for either, and they all have a format.
+  // After a restore, the same entry makes the machine hold its timers. Only the library's machines
+  // ask for either, and they all have a format.
   const bool resumes = options_.tail.last.leader == options_.elected.leader;
-  const bool follows_restore = options_.log.purged() && !options_.clock.runs();
-  if ((resumes || follows_restore) && node().format != nullptr)
+  const bool begins_hold = node().format != nullptr && is_first_after_restore(options_);
+  if (begins_hold || (resumes && node().format != nullptr))
     write_entry(batch_kind::blank, core::outage_entry);
-  // Entries of earlier leaders are not committed by counting, but by this one (thesis 3.6.2).
-  if (!members_.write_first_entry() && uncommitted_.empty()) write_entry(batch_kind::blank, {});
+  if (begins_hold && protocol_.members().version() < cluster_version::held_imports) {
+    // A member of an older release would run the held timers, so this rise waits for no order.
+    members_.raise_version();
+  } else if (!members_.write_first_entry() && uncommitted_.empty()) {
+    // Entries of earlier leaders are not committed by counting, but by this one (thesis 3.6.2).
+    write_entry(batch_kind::blank, {});
+  }
   TROUPE_CHECK(!uncommitted_.empty(), "a leadership begins with an entry of its own");
   if (const auto until = clock_.await_members()) formats_.await_founders(*until);
   switch_if_agreed();

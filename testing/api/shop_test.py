@@ -378,7 +378,8 @@ class ShopTest(unittest.TestCase):
         host = self.restore_first_release(1, '--troupe.manual-upgrade')
         self.await_held_charges(host, 'bob-1')
         groups = json.loads(ctl.do(host, '--json', 'versions'))['groups']
-        self.assertGreaterEqual(min(group['cluster_version'] for group in groups.values()), 7)
+        self.assertGreaterEqual(min(members['1']['cluster_version'] for name, members
+                                    in groups.items() if name.startswith('entities-')), 7)
 
     def test_the_orders_of_the_first_release_open_and_those_under_way_end(self):
         ctl.do(self.restore_first_release(1), 'release')

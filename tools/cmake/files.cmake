@@ -213,12 +213,15 @@ set(troupe_library_units
     actors/operations/monitoring/stall_detector.cc"
   "actors/operations/options/caf_options.cc
     actors/operations/options/complete.cc
+    actors/operations/options/config_file.cc
+    actors/operations/options/misspelling.cc
     actors/operations/options/option.cc
     actors/operations/options/option_table.cc
     actors/operations/options/value_text.cc"
   "actors/operations/otlp/otlp.cc
     actors/operations/otlp/protocol.cc"
-  "actors/operations/service/run.cc
+  "actors/operations/service/detached_call.cc
+    actors/operations/service/run.cc
     actors/operations/service/service_manager.cc
     actors/operations/service/startup.cc
     actors/operations/service/stop_signals.cc"
@@ -292,6 +295,7 @@ set(troupe_library_units
     actors/protocol/server/digest_checker.cc
     actors/protocol/server/directory_guard.cc
     actors/protocol/server/elections.cc
+    actors/protocol/server/eraser.cc
     actors/protocol/server/follower_sleep.cc
     actors/protocol/server/following.cc
     actors/protocol/server/founder.cc
@@ -322,6 +326,7 @@ set(troupe_library_units
     actors/protocol/state/snapshot_loader.cc
     actors/protocol/state/snapshot_maker.cc
     actors/protocol/state/snapshot_sink.cc
+    actors/protocol/state/state_cleaner.cc
     actors/protocol/state/state_machine.cc
     actors/protocol/state/subscribers.cc"
   "actors/replicated/actor_feed.cc
@@ -500,7 +505,8 @@ set(troupe_rocksdb_units
     storage/rocksdb/rocksdb_storage.cc
     storage/rocksdb/sync_mark.cc"
   "storage/rocksdb/rocksdb_format.cc
-    storage/rocksdb/rocksdb_open.cc"
+    storage/rocksdb/rocksdb_open.cc
+    storage/rocksdb/rocksdb_reads.cc"
 )
 set(troupe_kit_units
   "actors/runtime/compat/virtual_system.cc"
@@ -877,15 +883,17 @@ set(troupe_headers
   "actors/operations/join/new_cluster.h"
   "actors/operations/monitoring/cluster_view.h"
   "actors/operations/monitoring/health.h"
-  "actors/operations/monitoring/last_lines.h"
   "actors/operations/monitoring/leader_changes.h"
   "actors/operations/monitoring/page_content.h"
   "actors/operations/monitoring/process_metrics.h"
   "actors/operations/monitoring/stall_detector.h"
+  "actors/operations/options/config_file.h"
+  "actors/operations/options/misspelling.h"
   "actors/operations/options/option.h"
   "actors/operations/options/option_table.h"
   "actors/operations/options/value_text.h"
   "actors/operations/otlp/protocol.h"
+  "actors/operations/service/detached_call.h"
   "actors/operations/service/periodic.h"
   "actors/operations/service/run.h"
   "actors/operations/service/service_manager.h"
@@ -893,6 +901,7 @@ set(troupe_headers
   "actors/operations/service/stop_signals.h"
   "actors/operations/start/common_steps.h"
   "actors/operations/status/json_text.h"
+  "actors/operations/status/problem_summary.h"
   "actors/operations/status/resident_memory.h"
   "actors/operations/status/status_json.h"
   "actors/otlp/otlp.h"
@@ -1023,6 +1032,7 @@ set(troupe_headers
   "actors/protocol/server/digest_checker.h"
   "actors/protocol/server/directory_guard.h"
   "actors/protocol/server/donor_choice.h"
+  "actors/protocol/server/eraser.h"
   "actors/protocol/server/follower_sleep.h"
   "actors/protocol/server/forward_span.h"
   "actors/protocol/server/founder.h"
@@ -1058,6 +1068,7 @@ set(troupe_headers
   "actors/protocol/state/snapshot_loader.h"
   "actors/protocol/state/snapshot_maker.h"
   "actors/protocol/state/snapshot_sink.h"
+  "actors/protocol/state/state_cleaner.h"
   "actors/protocol/state/state_machine.h"
   "actors/protocol/state/subscribers.h"
   "actors/protocol/state/wrapper_hooks.h"
@@ -1300,9 +1311,13 @@ set(troupe_headers
   "storage/raw_bytes.h"
   "storage/refusal.h"
   "storage/rocksdb/on_rocksdb.h"
+  "storage/rocksdb/private_file_system.h"
+  "storage/rocksdb/rocksdb_eraser.h"
   "storage/rocksdb/rocksdb_format.h"
   "storage/rocksdb/rocksdb_open.h"
+  "storage/rocksdb/rocksdb_reads.h"
   "storage/rocksdb/rocksdb_records.h"
+  "storage/rocksdb/rocksdb_status.h"
   "storage/rocksdb/rocksdb_storage.h"
   "storage/rocksdb/sync_mark.h"
   "storage/snapshots/erasure_note.h"

@@ -198,6 +198,21 @@ class ChatTest(unittest.TestCase):
         target.start().await_api()
         self.assert_has_all(target)
 
+    def test_all_files_of_a_host_and_of_ctl_are_private_whatever_the_umask(self):
+        self.addCleanup(os.umask, os.umask(0))
+        host, = start(make(self, DISK))
+        self.fill(host)
+        nodes.await_until('a table', lambda: tables_of(host), 60)
+        copies = pathlib.Path(nodes.make_dir())
+        ctl.do(host, 'backup', f'{copies}/backup')
+        ctl.do(host, 'entities', 'export', f'{copies}/export')
+        host.kill()
+        subprocess.run([nodes.CTL, 'restore', copies / 'backup', copies / 'restored',
+                        f'1=127.0.0.1:{host.raft_port}'], check=True)
+        data = pathlib.Path(host.directory, 'data')
+        created = data, *data.rglob('*'), *copies.rglob('*')
+        self.assertEqual([str(path) for path in created if path.stat().st_mode & 0o077], [])
+
     def test_a_check_whose_own_disk_is_full_does_not_blame_the_program(self):
         backup, scratch = f'{nodes.make_dir()}/backup', nodes.make_dir()
         wrapper = self.with_volume(scratch, '4k')

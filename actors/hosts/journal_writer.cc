@@ -26,8 +26,12 @@ void checkpointer::wipe_more() {
   if (!is_done.ok() || *is_done) {
     const auto why = absl::IsResourceExhausted(is_done.status()) ? raft_errc::read_only
                                                                  : raft_errc::storage_failed;
-    for (const auto& asker : std::exchange(wiping_, {}))
-      is_done.ok() ? asker.deliver(self_, done{}) : asker.deliver(self_, make_error(why));
+    for (const auto& asker : std::exchange(wiping_, {})) {
+      if (is_done.ok())
+        asker.deliver(self_, done{});
+      else
+        asker.deliver(self_, make_error(why));
+    }
   }
   if (!wiping_.empty() || !wiping_next_.empty())
     wipe_again_.set(self_, self_->clock().now() + wipe_pause);

@@ -24,7 +24,10 @@ TEST_F(wipe_test, records_go_wherever_they_are_in_the_ring) {
     ASSERT_TRUE(journal_has_entry(entries));
     if (entries % 7 != 0) continue;
     wipe();
-    if (entries % 3 == 0) cut_power(entries), start();
+    if (entries % 3 == 0) {
+      cut_power(entries);
+      start();
+    }
     for (uint64_t i = 1; i <= entries; ++i) ASSERT_FALSE(journal_has_entry(i)) << i;
     expect_group("a", {}, entries);
   }
@@ -47,7 +50,10 @@ TEST_F(wipe_test, commits_between_the_pieces_stay_and_do_not_prolong_it) {
   while (!host_->wipe_journal().value()) {
     ASSERT_LT(entries, 10U);
     // Together they overtake the wipe.
-    for (uint64_t term = 1; term <= 12; ++term) save_vote("b", term), commit();
+    for (uint64_t term = 1; term <= 12; ++term) {
+      save_vote("b", term);
+      commit();
+    }
     append("a");
     commit();
     ++entries;

@@ -109,7 +109,10 @@ void eraser::take(order o) {
 // The erasure goes on.
 void eraser::answer_overdue_orders() {
   const auto answer_if_overdue = [this](const order& o) {
-    if (now() < o.deadline) return overdue_.set_by(self_, o.deadline), false;
+    if (now() < o.deadline) {
+      overdue_.set_by(self_, o.deadline);
+      return false;
+    }
     o.to.deliver(self_, log_.refusal_for(caf::sec::request_timeout));
     return true;
   };
@@ -168,7 +171,8 @@ void eraser::purge_when_followers_allow() {
   if (log_.snapshot_end() < upto)
     return end(refusal_after(current_->made, make_error(raft_errc::busy)));
   log_.purge(upto, if_current<admin_reply>([this](const admin_reply& purged) {
-               purged.code == raft_errc::none ? wipe() : end(purged);
+               if (purged.code != raft_errc::none) return end(purged);
+               wipe();
              }));
 }
 

@@ -2,6 +2,7 @@
 #include <array>
 #include <string>
 
+#include <caf/event_based_actor.hpp>
 #include <gtest/gtest.h>
 
 #include "actors/protocol/handle/raft_fixture.h"
@@ -21,7 +22,10 @@ constexpr std::string_view secret = "a secret";
 // Has one value, which each command overwrites.
 struct one_value final : machine {
   void apply(log_index, frames_view commands, frames& results) override {
-    for (const auto command : commands) value = command, results.add("");
+    for (const auto command : commands) {
+      value = command;
+      results.add("");
+    }
   }
   void query(std::string_view, frames& results) override { results.add(value); }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
@@ -35,7 +39,9 @@ struct one_value final : machine {
   }
   void set_time(log_time now) override {
     time = now;
-    if (expiry && expiry <= now) value = "expired", expiry = {};
+    if (!expiry || expiry > now) return;
+    value = "expired";
+    expiry = {};
   }
   log_time due() const override { return expiry; }
   absl::StatusOr<bool> remove_erased() override {
@@ -103,7 +109,10 @@ class eraser_test : protected eraser_disks, public virtual_raft_test {
   void write(std::string_view value) {
     ASSERT_EQ(got(leader()->write(value)).code, raft_errc::none);
   }
-  void write_and_overwrite_the_secret() { write(secret), write("harmless"); }
+  void write_and_overwrite_the_secret() {
+    write(secret);
+    write("harmless");
+  }
   std::future<admin_reply> order(raft& at, duration timeout = 10s) {
     return at.order(snapshot_now{at.id(), /*erases=*/true}, timeout);
   }
@@ -133,7 +142,10 @@ TEST_F(eraser_test, a_busy_cluster_erases_in_time_and_sends_no_snapshot) {
     write_and_overwrite_the_secret();
     pass(1s);
     ASSERT_EQ(nodes_with_secret(), 3U);
-    while (now() < end - 1s) write("harmless"), pass(500ms);
+    while (now() < end - 1s) {
+      write("harmless");
+      pass(500ms);
+    }
     EXPECT_EQ(nodes_with_secret(), 0U);
   }
   for (const auto& m : machines_) {
@@ -144,7 +156,10 @@ TEST_F(eraser_test, a_busy_cluster_erases_in_time_and_sends_no_snapshot) {
 
 TEST_F(eraser_test, the_log_keeps_the_entries_of_the_last_moments_for_followers_and_subscribers) {
   start_all({1});
-  while (!nodes_[0].metrics().erased) write("harmless"), pass(100ms);
+  while (!nodes_[0].metrics().erased) {
+    write("harmless");
+    pass(100ms);
+  }
   const auto m = nodes_[0].metrics();
   EXPECT_EQ(m.purged, m.erased);
   EXPECT_GT(m.applied.value - m.purged.value, period / 16 / 200ms);
@@ -222,7 +237,8 @@ TEST_F(eraser_test, an_order_does_not_rely_on_a_removal_that_began_before_it) {
   machines_[0]->is_slow = true;
   ASSERT_TRUE(run_until([this] { return machines_[0]->is_removing; }));
   for (const std::string erased : {"the first secret", "a secret"}) {
-    write(erased), write("harmless");
+    write(erased);
+    write("harmless");
     machines_[0]->leftover = erased;
     EXPECT_EQ(got(order(nodes_[0], 1s)).code, raft_errc::outcome_unknown);
     machines_[0]->is_slow = false;

@@ -28,7 +28,10 @@ caf::result<made_clean_snapshot> state_cleaner::on_request(const make_clean_snap
     return made_clean_snapshot{snapshots_.newest(), m.clean_up_to};
   asker_ = route::of_current(self_, raft_errc::busy);
   delay_ = m.delay;
-  is_removing_ ? remove_some() : begin();
+  if (is_removing_)
+    remove_some();
+  else
+    begin();
   return caf::delegated<made_clean_snapshot>{};
 }
 
@@ -74,7 +77,9 @@ void state_cleaner::fail(raft_errc why) {
 }
 
 void state_cleaner::on_tick(const tick& t) {
-  if (next_.on_tick(self_, t)) is_removing_ ? remove_some() : make_snapshot();
+  if (!next_.on_tick(self_, t)) return;
+  if (is_removing_) return remove_some();
+  make_snapshot();
 }
 
 }  // namespace troupe

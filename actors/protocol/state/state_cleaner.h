@@ -21,7 +21,10 @@ class state_cleaner {
       : self_(self), machine_(of), snapshots_(snapshots), digests_(digests) {}
 
   // The entry at this index may have erased or overwritten data.
-  void note_change(log_index at) { changed_ = at, changed_at_ = self_->clock().now(); }
+  void note_change(log_index at) {
+    changed_ = at;
+    changed_at_ = self_->clock().now();
+  }
   // A request that is under way gets `busy`. Precondition: the machine has its state.
   caf::result<made_clean_snapshot> on_request(const make_clean_snapshot& m);
   // The machine must not be called any more.

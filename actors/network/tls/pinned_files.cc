@@ -168,7 +168,7 @@ absl::Status pinned_files::copy_authorities(copies& to) {
   TROUPE_TRY(to.authorities.create(original.value_or("")));
   const auto context = empty_context();
   if (!context) return absl::ResourceExhaustedError("no memory for TLS");
-  const auto loaded = load_authorities(context.get(), paths_of(to), originals_);
+  auto loaded = load_authorities(context.get(), paths_of(to), originals_);
   if (absl::IsResourceExhausted(loaded)) return loaded;
   fault_.Update(loaded);
   return loaded.ok() ? loaded : to.authorities.create(trusted_cas_as_pem(context.get()));

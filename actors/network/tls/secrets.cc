@@ -77,7 +77,7 @@ absl::Status read_secret_lines(const std::string& path, std::vector<shared_secre
 
 absl::Status read_secrets(const std::string& path, std::vector<shared_secret>& into) {
   if (path.empty()) return absl::OkStatus();
-  const auto read = read_secret_lines(path, into);
+  auto read = read_secret_lines(path, into);
   if (read.ok() || absl::IsResourceExhausted(read)) return read;
   return absl::InvalidArgumentError(absl::StrCat(path, ": ", read.message()));
 }

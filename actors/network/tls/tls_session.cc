@@ -212,7 +212,7 @@ absl::Status tls_session::shake_hands(std::string_view bytes) {
   const auto& files = settings_->files();
   const bool lacks_secret = files.certificate.empty() && !files.secret_file.empty() &&
                             (!refusal_.empty() || is_failure_to_agree());
-  const auto status = outcome();
+  auto status = outcome();
   if (status.ok() || !lacks_secret) return status;
   if (::SSL_is_server(ssl_.get()) == 0)
     return absl::UnauthenticatedError("the peer does not take this side's secret");

@@ -1,5 +1,6 @@
 // What a restore holds of a shard. testing/api/shop_test has real hosts and ctl.
 #include "actors/entities/outcomes_fixture.h"
+#include "actors/entities/program/attempt_changes.h"
 #include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated/effects/held_page.h"
 

@@ -75,8 +75,10 @@ class RetryTest(unittest.TestCase):
                 clients.await_progress()
                 getattr(leader, end)()
                 clients.await_progress()
-            self.assertEqual(ctl.run(cluster[cluster.index(leader) - 1].raft_port, 'snapshot',
-                                     cluster[cluster.index(leader) - 1].number)[0], ctl.DONE)
+            other = cluster[cluster.index(leader) - 1]
+            self.assertEqual(ctl.run(other.raft_port, 'snapshot', other.number)[0], ctl.DONE)
+            # That has purged its log. The hash of a later entry covers the purged ones too.
+            self.assertEqual(other.call('SET', 'after', 'the snapshot'), 'OK')
             leader.start()
             nodes.await_same_log(self, cluster)
         left = [int(job) for job in cluster[0].call('LRANGE', 'jobs', 0, -1)]

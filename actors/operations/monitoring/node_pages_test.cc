@@ -36,7 +36,10 @@ TEST_F(node_pages_test, no_page_has_a_text_of_the_program) {
       [](metrics& m) { m.machine.halted = "ann's card"; },
       [](metrics& m) { m.state_lost = "ann's card"; },
       [](metrics& m) { m.hang = "the state machine hangs in entry 7 (pay, key 'ann's card')"; },
-      [](metrics& m) { m.life = node_life::failed, m.failure_text = "ann's card"; }};
+      [](metrics& m) {
+        m.life = node_life::failed;
+        m.failure_text = "ann's card";
+      }};
   start_cluster(1, members_of({1}));
   for (const auto& mishap : mishaps) {
     const auto pages = status_pages::of(nodes_[0]).value();

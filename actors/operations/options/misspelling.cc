@@ -13,7 +13,10 @@ namespace {
 // How many letters must be inserted, removed, changed or swapped with the next one (the
 // Damerau-Levenshtein distance). Words are short and `limit` is small, so plain recursion will do.
 size_t edit_distance(std::string_view a, std::string_view b, size_t limit) {
-  while (!a.empty() && !b.empty() && a.front() == b.front()) a.remove_prefix(1), b.remove_prefix(1);
+  while (!a.empty() && !b.empty() && a.front() == b.front()) {
+    a.remove_prefix(1);
+    b.remove_prefix(1);
+  }
   if (a.empty() || b.empty()) return std::max(a.size(), b.size());
   if (limit == 0) return 1;
   const auto rest = [&](size_t of_a, size_t of_b) {

@@ -136,7 +136,7 @@ class ActorTest(Cluster):
         self.assert_one_node_hangs('get ann hang', r'a read after entry \d+ \(look\)')
 
     def test_the_text_of_an_exception_is_on_no_page(self):
-        self.found(1).ask('add ann throw')
+        self.found(1).ask('get ann throw')
         self.await_log('a bug')
         self.assert_no_page_has_the_key_or_error()
 

@@ -139,6 +139,9 @@ TEST(caf_options_test, a_wrong_file_ends_the_program_for_good_and_its_line_is_na
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   EXPECT_EXIT(static_cast<void>(parsed_from_disk("# one\ntroupe {\ndata-dir=/a\n}\n")),
               testing::ExitedWithCode(2), "/config: .*line 3");
+  if (!compat::setting("").empty()) return;  // only CAF 0.17 has files with sections
+  EXPECT_EXIT(static_cast<void>(parsed_from_disk("[troupe]\ndata-dir=\"/a\nid=1\n")),
+              testing::ExitedWithCode(2), "/config: .*line 2");
 }
 
 TEST(caf_options_test, a_mistake_is_named_as_the_option_is_spelled) {

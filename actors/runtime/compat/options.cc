@@ -127,7 +127,7 @@ std::vector<std::string> usual_config_files(caf::actor_system_config& config, co
 }
 
 std::string error_in_config(const caf::actor_system_config& config, const std::string& text) {
-  std::istringstream source(text);
+  std::istringstream source(" " + text);  // CAF does not count a line feed at the very start
   const auto parsed =
       caf::actor_system_config::parse_config(source, config.*&config_with_options::custom_options_);
   if (parsed) return "";
@@ -137,8 +137,11 @@ std::string error_in_config(const caf::actor_system_config& config, const std::s
   const auto& context = parsed.error().context();
   if (!context.match_elements<caf::settings>())
     return caf::actor_system_config::render(parsed.error());
+  const auto& place = context.get_as<caf::settings>(0);
+  // For CAF, a line feed is the first column of the next line.
+  const bool is_at_line_feed = caf::get_or(place, "column", 0) == 1;
   return "invalid syntax in line " +
-         std::to_string(caf::get_or(context.get_as<caf::settings>(0), "line", 0));
+         std::to_string(caf::get_or(place, "line", 0) - (is_at_line_feed ? 1 : 0));
 #endif
 }
 

@@ -37,15 +37,16 @@ command_result fail_calls(session& s, const std::string& target) {
   const auto text_of = [](uint64_t failed) {
     return absl::StrCat(failed, failed == 1 ? " call has" : " calls have", " failed");
   };
-  const auto report = [&](uint64_t failed) {
+  const auto print_failed = [&](uint64_t failed) {
     return print_result(s.chosen, {{"target", target}, {"failed", failed}}, text_of(failed) + "\n");
   };
   // The target of a replicated actor may not exist, so the caller gives up on its calls by itself.
   if (types.entities.empty())
-    return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, report);
+    return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request,
+                          print_failed);
   uint64_t failed = 0;
   const auto end = fail_calls_of_shard(s, target, waiting[target].calls, failed);
-  if (end.ok()) return report(failed);
+  if (end.ok()) return print_failed(failed);
   return say(refused,
              absl::StrCat(text_of(failed), ", and the others still wait: ", end.message(),
                           ". Only a target that serves can tell which calls it has handled"));

@@ -318,6 +318,7 @@ class ShopTest(unittest.TestCase):
         _, second, third = self.cluster
         for host in second, third:
             host.start()
+        self.insist('/stock/pot/restock', {'count': 2})
         self.begin_purchase('dan')
         self.await_held_charges(first, 'bob-1', 'dan-1')
 
@@ -347,6 +348,7 @@ class ShopTest(unittest.TestCase):
 
     def test_an_import_and_a_recovery_hold_the_tasks_too(self):
         old = self.restore_first_release(1)
+        self.insist('/stock/pot/restock', {'count': 2})
         self.begin_purchase('dan')
         self.await_held_charges(old, 'bob-1', 'dan-1')
         export = f'{old.directory}/export'

@@ -315,12 +315,12 @@ class ShopTest(unittest.TestCase):
         port = nodes.free_ports()
         first = self.restore_first_release(3, f'--troupe.http-address=127.0.0.1:{port}',
                                            '--troupe.leader-restore=false')
-        _, second, third = self.cluster
-        for host in second, third:
-            host.start()
         self.insist('/stock/pot/restock', {'count': 2})
         self.begin_purchase('dan')
         self.await_held_charges(first, 'bob-1', 'dan-1')
+        _, second, third = self.cluster
+        for host in second, third:
+            host.start()
 
         def page(name):
             with contextlib.suppress(OSError):
@@ -330,7 +330,8 @@ class ShopTest(unittest.TestCase):
         nodes.await_until('a ready host', lambda: page('readyz'), 120)
         nodes.await_until('the metric', lambda: re.search(r'\ntroupe_awaiting_release\S* [1-9]',
                                                           page('metrics')), 120)
-        ctl.do(first, 'may-stop', f'127.0.0.1:{first.raft_port}')
+        nodes.await_until('replicas on the other hosts', lambda: ctl.run(
+            first.raft_port, 'may-stop', f'127.0.0.1:{first.raft_port}')[0] == ctl.DONE, 180)
         first.kill()
         self.await_held_charges(second, 'bob-1', 'dan-1')
 

@@ -76,7 +76,7 @@ class RetryTest(unittest.TestCase):
                 getattr(leader, end)()
                 clients.await_progress()
             other = cluster[cluster.index(leader) - 1]
-            self.assertEqual(ctl.run(other.raft_port, 'snapshot', other.number)[0], ctl.DONE)
+            ctl.do(other, 'snapshot', other.number)
             # That has purged its log. The hash of a later entry covers the purged ones too.
             self.assertEqual(other.call('SET', 'after', 'the snapshot'), 'OK')
             leader.start()

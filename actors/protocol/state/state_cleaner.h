@@ -5,11 +5,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "actors/machine.h"
 #include "actors/protocol/messages/alarm.h"
 #include "actors/protocol/state/digest_maker.h"
 #include "actors/protocol/state/snapshot_maker.h"
+#include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
 

@@ -81,6 +81,10 @@ struct node_config {
   duration stop_delay = {};
   // After that, a host waits at most this long until all groups keep their quorum without it.
   duration stop_quorum_timeout = {};
+  // With an empty directory, the options of this node would found a cluster without any other node.
+  // Such a node adds no member, so a lost disk cannot lead to a second cluster. start_member and
+  // start_group_host set it.
+  bool founds_alone = false;
 };
 
 inline duration hang_timeout(const node_config& config) {

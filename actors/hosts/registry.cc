@@ -100,6 +100,7 @@ void registry::describe_host(proto::HostReply& reply) const {
     to_proto(id, core::member{address}, reply.add_hosts());
   for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
   reply.set_cluster_map_id(options_.links->identity()->cluster_map_id());
+  reply.set_founds_alone(options_.replicas->config().founds_alone);
   reply.set_disk_full(options_.host->load.disk_full);
   const stop_turn turn = options_.host->turn;
   reply.set_is_stopping(options_.host->stopping || turn == stop_turn::claimed);

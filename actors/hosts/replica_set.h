@@ -75,6 +75,7 @@ class replica_set {
   void count_change() const { ++*options_.version; }
   uint64_t version() const { return *options_.version; }
 
+  const node_config& config() const { return options_.node; }
   const std::vector<group_kind>& kinds() const { return options_.kinds; }
   std::optional<replica> find(const std::string& name) const;
   std::optional<replica> find(group_id group) const;

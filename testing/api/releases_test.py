@@ -187,9 +187,14 @@ class ReleasesTest(unittest.TestCase):
     def test_a_host_with_an_empty_directory_is_refused_too(self):
         first, = start(self, 'first', 1)
         self.await_status(200, first, '/order/ann/rebate', {'percent': 30})
+        stop(first)
+        address = f'127.0.0.1:{first.raft_port}'
+        first.command.remove(f'--troupe.cluster=1={address}')
+        first.command += [f'--troupe.address={address}', f'--troupe.join={address}']
+        first.start().await_api()
         port = nodes.free_ports()
         new = hosts.Host(self, 'first', 1, port, f'--troupe.address=127.0.0.1:{port}',
-                         f'--troupe.join=127.0.0.1:{first.raft_port}', program=PROGRAM)
+                         f'--troupe.join={address}', program=PROGRAM)
         self.assert_refused(new, 'careless', '`credit` has the place')
         new.start().await_api()
         self.assertEqual(self.await_status(200, new, '/order/ann/view')['percent'], 30)

@@ -39,6 +39,16 @@ def do(node, *words):
         raise AssertionError(f'{error}: {said}') from None
 
 
+def found(host, *flags):
+    """Has a host that waits for a cluster found one. A second order is refused, also if ctl has
+    given up waiting for the first."""
+    def has_founded():
+        code, _, said = run(host.raft_port, *flags, 'init')
+        return code == DONE or 'has a cluster already' in said
+    nodes.await_until('ctl init', has_founded, 120 * nodes.ALLOWANCE)
+    return host
+
+
 def members(node):
     """Returns the membership as the leader sees it."""
     return json.loads(do(node, '--json', 'members'))

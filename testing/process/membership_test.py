@@ -33,7 +33,7 @@ def serves(node):
 class JoinTest(unittest.TestCase):
 
     def test_a_cluster_grows_from_one_node(self):
-        first = nodes.member(self, 1).start()
+        first = nodes.allow_joins(nodes.member(self, 1).start())
         for i in range(50):
             write(first, f'k{i}', f'v{i}')
         # Both nodes join at once: one change waits for the other.
@@ -57,7 +57,7 @@ class JoinTest(unittest.TestCase):
         nodes.await_same_log(self, [first, second, third])
 
     def test_a_learner_has_the_data_and_votes_when_it_is_promoted(self):
-        first = nodes.member(self, 1).start()
+        first = nodes.allow_joins(nodes.member(self, 1).start())
         write(first, 'k', 'v')
         began = time.monotonic()
         learner = nodes.joining(self, 2, first, '--voter=false').start()
@@ -81,6 +81,8 @@ class JoinTest(unittest.TestCase):
         second.await_said('waits to join')
         self.assertNotIn('ready', second.log())
         door.start()
+        second.await_said('the leader stays alone')
+        nodes.allow_joins(door)
         second.await_ready()
         self.assertEqual(voters(door), 'majority(1,2)')
 

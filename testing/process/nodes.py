@@ -273,6 +273,14 @@ def member(test, number, *more_flags):
     return node
 
 
+def allow_joins(node):
+    """Restarts a running cluster of one with --join, without which it stays alone."""
+    await_leader([node])
+    node.stop()
+    node.flags.append(f'--join=127.0.0.1:{free_ports()}')
+    return node.start()
+
+
 def joining(test, number, door, *more_flags):
     """Returns a node that joins the cluster of `door`."""
     return member(test, number, f'--join=127.0.0.1:{door.raft_port}', *more_flags)

@@ -147,7 +147,7 @@ class RocksdbMachineTest(unittest.TestCase):
             self.assertEqual(contents(node), before)
 
     def test_a_node_in_memory_says_what_it_lacks_to_join_one_on_rocksdb(self):
-        node = nodes.member(self, 1, *ON_ROCKSDB).start()
+        node = nodes.allow_joins(nodes.member(self, 1, *ON_ROCKSDB).start())
         write(node, 'key', 10)
         snapshot_process_test.compact(node, node)
         other = nodes.joining(self, 2, node).launch()

@@ -280,7 +280,7 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(node.call('GET', 'big7'), leader.call('GET', 'big7'))
         self.assertEqual(node.call('SESSION', session, 1, 'INCR', 'counter'), 8)
         self.assertEqual(node.call('INCR', 'counter'), 9)
-        joined = nodes.joining(self, 8, node, *self.MACHINE).start()
+        joined = nodes.joining(self, 8, nodes.allow_joins(node), *self.MACHINE).start()
         self.assertEqual(joined.call('READ', 'stale', 'GET', 'big7'), node.call('GET', 'big7'))
 
         code, _, said = ctl.run(0, 'restore', file, directory, '7=127.0.0.1:1')

@@ -80,7 +80,7 @@ def record_node(programs: str, machine: str, archive: tarfile.TarFile) -> None:
     learner = new_node(programs, '--id=2', f'--join={address}', '--voter=false')
     ctl = [f'{programs}/ctl', f'--node={address}']
     try:
-        node.start().call('SET', 'text', 'first')
+        nodes.allow_joins(node.start()).call('SET', 'text', 'first')
         learner.start()
         nodes.await_until('it has joined', lambda: learner.status()['applied_index'] > 0)
         replies(node, BEFORE_SNAPSHOT)

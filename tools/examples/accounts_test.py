@@ -64,7 +64,7 @@ class AccountsTest(unittest.TestCase):
 
     def setUp(self):
         self.port = nodes.free_ports(7)
-        self.hosts = [self.host(0).start()]
+        self.hosts = [ctl.found(self.host(0, f'--troupe.join=127.0.0.1:{self.port}').start())]
         for name in NAMES:
             self.assertEqual(self.hosts[0].ask(f'add {name} {FIRST_BALANCE}'), str(FIRST_BALANCE))
         self.expected = dict.fromkeys(NAMES, FIRST_BALANCE)
@@ -138,7 +138,7 @@ class AccountsTest(unittest.TestCase):
         self.check_all_payments()
 
     def lose_first_disk(self):
-        """Returns the first host after a start with its old flags, stopped and with `join`."""
+        """Returns the first host after a start without `join`, stopped and with it."""
         self.check_all_payments()
         self.hosts.pop(0).kill()
         empty = self.host(0).start()
@@ -149,7 +149,7 @@ class AccountsTest(unittest.TestCase):
         empty.command.append(f'--troupe.join=127.0.0.1:{self.port + 1}')
         return empty
 
-    def test_the_first_host_returns_empty_with_its_old_flags_and_founds_no_second_cluster(self):
+    def test_the_first_host_returns_empty_without_join_and_founds_no_second_cluster(self):
         self.hosts += [self.join(3)]
         self.await_rest(dict.fromkeys((1, 2, 3, 4), 12))
         first = self.lose_first_disk().start()
@@ -188,6 +188,7 @@ class AccountsTest(unittest.TestCase):
         self.signal_hosts(signal.SIGSTOP)  # so that they do not notice the loss
         alone.kill()
         self.assertEqual(ctl.run(0, 'recover', f'{alone.directory}/data', '--yes')[0], ctl.DONE)
+        alone.command.remove(f'--troupe.join=127.0.0.1:{self.port}')
         alone.command.append(f'--troupe.cluster=1=127.0.0.1:{self.port}')
         self.assertEqual(alone.start().ask('add nobody 1'), '1')
         self.signal_hosts(signal.SIGCONT)
@@ -254,10 +255,11 @@ class AccountsTest(unittest.TestCase):
 
     def test_a_host_joins_over_tls(self):
         self.stop_paying()
-        files = certificates.make('node=127.0.0.1')
-        tls = certificates.library_flags(files)
-        self.assertEqual(self.host(5, *tls).start().ask('add ann 5'), '5')
-        second = self.host(6, f'--troupe.join=127.0.0.1:{self.port + 5}', *tls).start()
+        files = certificates.make('node=127.0.0.1', 'operator')
+        flags = [f'--troupe.join=127.0.0.1:{self.port + 5}', *certificates.library_flags(files)]
+        first = ctl.found(self.host(5, *flags).start(), *certificates.flags(files, 'operator'))
+        self.assertEqual(first.ask('add ann 5'), '5')
+        second = self.host(6, *flags).start()
         self.assertEqual(second.ask('get ann'), '5')
 
     def test_a_wish_is_carried_out_in_a_pause_and_a_backup_follows_the_shard(self):

@@ -133,9 +133,12 @@ class FailoverTest(unittest.TestCase):
         operator = certificates.flags(files, 'operator')
         for order in ('snapshot', '1'), ('purge', '1', '2'):
             self.assertEqual(ctl.run(port, *operator, *order)[0], ctl.DONE, order)
+        first.kill()
+        first.command.append(f'--troupe.join=127.0.0.1:{port + 1}')
+        first.start()
         second = example(self, 'bank', 2, port + 1, f'--troupe.address=127.0.0.1:{port + 1}',
                          f'--troupe.join=127.0.0.1:{port}', *tls).start()
-        nodes.await_until('it leads', lambda: ctl.run(port, *operator, 'transfer', '2')[0] == 0)
+        nodes.await_until('it leads', lambda: ctl.run(port, *operator, 'transfer', '2')[0] == 0, 60)
         self.assertEqual(second.ask('ann 2'), '7')
         self.assertEqual(ctl.run(port, 'members')[0], ctl.REFUSED)
 

@@ -148,12 +148,38 @@ class LifecycleTest(unittest.TestCase):
         for host in older, younger:
             older.kill()
             host.start().await_readyz('ctl init')
-            # A second `init` is refused, also if ctl has given up waiting for the first.
-            code, _, said = ctl.run(host.raft_port, 'init', timeout=20)
-            self.assertIn(code, (ctl.DONE, ctl.UNKNOWN), said)
+            ctl.found(host)
             host.await_readyz()
         older.start().await_readyz()
         younger.await_readyz('leads to an older cluster')
+
+    def test_a_host_that_would_found_a_cluster_alone_has_no_other_hosts(self):
+        first, second = self.hosts(2)
+        join, lone = first.command[-1], list(first.command[:-1])
+        self.assertIn('--troupe.join', join)
+        second.start()
+        for flags in [], [f'--troupe.join=127.0.0.1:{first.raft_port}', '--troupe.expect-hosts=1']:
+            first.command = lone + flags
+            self.assertEqual(first.start().ask('add ann 0'), '0')
+            second.await_readyz('stays alone')
+            first.kill()
+            second.await_readyz('do not answer any more')
+
+        first.command = [*lone, join]
+        self.assertEqual(first.start().ask('add ann 5'), '5')
+        self.assertEqual(second.ask('get ann'), '5')
+        second.await_readyz()
+        first.kill()
+        first.command = lone
+        self.assertEqual(first.start().process.wait(60), 2)
+        self.assertIn(f'`join` set to 127.0.0.1:{first.raft_port},127.0.0.1:{second.raft_port}',
+                      first.end_of_log())
+
+        port = nodes.free_ports()
+        third = Host(self, port, f'--troupe.join=127.0.0.1:{second.raft_port}',
+                     '--troupe.expect-hosts=1')
+        self.assertEqual(third.start().process.wait(60), 2)
+        self.assertIn('expect-hosts: 1 is for a host that stays alone', third.end_of_log())
 
     def test_a_drain_ends_at_a_restart_only_with_undrain_on_start(self):
         *others, last = self.cluster(4)

@@ -48,7 +48,8 @@ class RolesTest(unittest.TestCase):
     def test_a_client_only_asks_an_operator_is_logged_and_only_a_member_joins(self):
         roles = ['--troupe.tls-members=db.shop.test', '--troupe.tls-operators=alice',
                  '--troupe.tls-clients=web']
-        first = self.host(0, 'node', *roles, '--troupe.expect-hosts=1')
+        first = ctl.found(self.host(0, 'node', *roles), f'--network={self.NETWORK}',
+                          *certificates.flags(self.files, 'alice'))
         self.assertEqual(first.ask('add ann 5'), '5')
         self.assertIn('no member, operator or client', self.ctl('nobody', 'groups')[1])
         self.assertEqual(self.ctl('web', '--group=entities-3', 'calls')[0], ctl.DONE)

@@ -60,18 +60,32 @@ class CopiesTest(unittest.TestCase):
         self.assert_refused(old, 'it is a copy')
         self.assertEqual(addresses(moved)['3'], f'127.0.0.1:{moved.raft_port}')
 
-    def test_a_wiped_founder_stops_and_rejoins_as_its_log_says(self):
+    def test_a_node_that_would_found_a_cluster_alone_has_no_other_members(self):
         first = nodes.member(self, 1).start()
+        lone = list(first.flags)
+        nodes.await_leader([first])
+        code, _, said = ctl.run(first.raft_port, 'add-learner', '2', '127.0.0.1:1', timeout=30)
+        self.assertEqual((code, 'stays alone' in said), (ctl.REFUSED, True), said)
+
+        second = nodes.joining(self, 2, nodes.allow_joins(first)).start()
+        first.kill()
+        both = [f'127.0.0.1:{node.raft_port}' for node in (first, second)]
+        for flags in [], [f'--cluster=1={both[0]}']:
+            first.flags = lone + flags
+            self.assertEqual(first.launch().process.wait(timeout=60), 2, first.log())
+            self.assertIn(','.join(both), first.log())
+
+    def test_a_founder_that_loses_its_data_and_its_join_stops_and_rejoins_as_its_log_says(self):
+        first = nodes.allow_joins(nodes.member(self, 1).start())
         others = [nodes.joining(self, number, first).start() for number in (2, 3)]
         self.assertEqual(first.call('SET', 'lock', 'held'), 'OK')
-        join = ','.join(f'127.0.0.1:{node.raft_port}' for node in (first, *others[:1]))
-        first.await_said('would bootstrap a second cluster', f'--join={join}')
         first.kill()
         first.wipe()
+        first.flags.pop()
         self.assert_refused(first, 'founder', 'ctl remove 1')
         ctl.do(others[0], 'remove', '1')
         first.wipe()
-        first.flags.append(f'--join={join}')
+        first.flags.append(f'--join=127.0.0.1:{others[0].raft_port}')
         self.assertEqual(first.start().call('GET', 'lock'), 'held')
 
     def test_a_directory_of_an_earlier_cluster_at_the_same_addresses_is_refused(self):

@@ -8,7 +8,6 @@
 
 #include "absl/random/random.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "actors/exactly_once.h"
 #include "actors/member.h"
 #include "actors/network/certificate_watcher.h"
@@ -83,18 +82,6 @@ void warn_of_address(const raft& node, const node_flags& flags) {
             });
 }
 
-// For a node with the flags of a single node. False while it is one.
-bool warn_of_founding(const node_flags& flags, const core::membership& members) {
-  if (members.nodes().size() < 2) return false;
-  std::vector<std::string> addresses;
-  for (const auto& [id, member] : members.nodes()) addresses.push_back(member.address);
-  TROUPE_EVENT(warn) << "with an empty data directory, node " << flags.id
-                     << " would bootstrap a second cluster; from its next start on give it --join="
-                     << absl::StrJoin(addresses, ",")
-                     << (flags.cluster_given ? " in place of --cluster" : "");
-  return true;
-}
-
 std::string why_it_ended(const metrics& m, raft_errc code) {
   return m.failure_text.empty() ? std::string(to_string(code)) : m.failure_text;
 }
@@ -137,11 +124,6 @@ class real_host final : public host {
   bool answers(duration patience) override { return service::node_answers(*node_, patience); }
 
   bool joining() const override { return joining_; }
-
-  bool alone() override {
-    const auto m = node_->metrics();
-    return m.members.nodes().size() == 1 && m.members.contains(flags_.id);
-  }
 
   void retire() override {
     const duration patience = 2 * flags_.config.timing.election_timeout_max;
@@ -248,7 +230,6 @@ class real_host final : public host {
     node_->report_usage(traffic_->get().connections, byte_count(resident_bytes()));
     const auto data = links_.gauge->get();
     node_->report_data({byte_count(data.used), byte_count(data.limits.maxmemory), data.full});
-    if (may_found_) may_found_ = !warn_of_founding(flags_, node_->metrics().members);
   }
 
   const node_flags flags_;
@@ -263,7 +244,6 @@ class real_host final : public host {
   std::atomic<bool> serving_ = false;  // the gateway accepts clients
   const std::shared_ptr<shown_traffic> traffic_ = std::make_shared<shown_traffic>();
   std::optional<service::periodic> each_second_;
-  bool may_found_ = flags_.cluster.nodes().size() == 1;  // and has not said so
   bool joining_ = false;
   std::atomic<bool> stopping_ = false;
 };

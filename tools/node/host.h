@@ -26,8 +26,6 @@ class host {
   static absl::Status check(const node_flags& flags);
   // Whether the node is still joining a cluster. `joined` is called when it is a member.
   virtual bool joining() const = 0;
-  // Whether the node is the only member of its cluster.
-  virtual bool alone() = 0;
   // Whether the node knows the leader right now.
   virtual bool leader_known() = 0;
   // Whether the node answers within `patience`.

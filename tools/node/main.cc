@@ -59,7 +59,7 @@ void warn_of_strangers(const node_flags& n) {
   for (const auto& text : access_warnings(n.access)) warn(n, text);
 }
 
-void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
+void say_hello(const std::vector<node_flags>& nodes) {
   for (const auto& n : nodes) {
     std::fprintf(
         stderr, "node %lu: data in %s, listens for nodes at %s:%u and for Redis clients at %s:%u\n",
@@ -76,13 +76,14 @@ void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
                first.access.clients.tls ? " --tls --cacert CA.crt" : "",
                first.access.users ? " --user NAME --askpass" : "",
                first.client_address.host.c_str(), first.client_address.port);
-  if (nodes.size() == 1 && first.join.empty() && hosts.front()->alone())
-    std::fprintf(stderr,
-                 "a second node: start it with another --id, --join=%s and addresses of its own, "
-                 "and add a --join with its address to this node's flags; or begin with several: "
-                 "--local_cluster=3 in one process, or the same "
-                 "--cluster=1=host:port,2=host:port,3=host:port on each machine\n",
-                 first.raft_text.c_str());
+  if (first.cluster.nodes().size() == 1)
+    std::fprintf(
+        stderr,
+        "a second node: restart this one with --join set to that node's address, and start "
+        "that with another --id, --join=%s and addresses of its own; or begin with several: "
+        "--local_cluster=3 in one process, or the same "
+        "--cluster=1=host:port,2=host:port,3=host:port on each machine\n",
+        first.raft_text.c_str());
 }
 
 // When the whole cluster runs in this process, `ready` means that it serves. Otherwise that depends
@@ -134,7 +135,7 @@ int run_node(int argc, char** argv) {
     if (!h.ok()) return not_started(h.status());
     hosts.push_back(std::move(*h));
   }
-  say_hello(*nodes, hosts);
+  say_hello(*nodes);
   expiry_warnings warnings;
   const service::periodic expiry_checks(std::chrono::seconds(1),
                                         [&] { warn_of_expiry(nodes->front().access, warnings); });

@@ -46,7 +46,7 @@ class MonitoringTest(unittest.TestCase):
         self.assertEqual(self.node.stop()[0], 0)
 
     def test_a_learner_is_not_ready_without_its_leader(self):
-        learner = nodes.joining(self, 2, self.node.start(), '--voter=off')
+        learner = nodes.joining(self, 2, nodes.allow_joins(self.node.start()), '--voter=off')
         port = pages.serve(learner)
         learner.start()
         self.await_readyz('ok', port)

@@ -79,7 +79,7 @@ class StartupTest(unittest.TestCase):
         self.expect_exit(1, 'No such file', node, f'--data_dir={node.directory}/link')
 
     def test_a_node_joins_through_any_member_of_its_list(self):
-        first = nodes.one_node(self).start()
+        first = nodes.allow_joins(nodes.one_node(self).start())
         first.call('SET', 'k', 'v')
         silent = self.enterContext(socket.create_server(('127.0.0.1', 0)))
         ports = nodes.free_ports(), silent.getsockname()[1], first.raft_port

@@ -113,9 +113,12 @@ class connect_test : public testing::Test {
   }
   sum_handle start_member(uint64_t id) {
     auto o = options_for(id);
-    if (id != 1) o.join = address(1);
+    o.join = address(1);
     auto& system = new_system();
-    return spawn_replicated<connecting::counter>(system, o, receiver_in(system)).value();
+    auto started = spawn_replicated<connecting::counter>(system, o, receiver_in(system)).value();
+    if (id == 1)
+      got(node_of(started)->initialize(core::membership::of_majority({{node_id(1), address(1)}})));
+    return started;
   }
   static absl::StatusOr<sum_handle> connect_to(caf::actor_system& system, const std::string& group,
                                                duration timeout = patience) {

@@ -5,6 +5,7 @@
 
 #include "actors/group_host.h"
 #include "actors/hosts/host_vitals.h"
+#include "actors/hosts/known_hosts.h"
 #include "actors/hosts/start/host_join.h"
 #include "actors/hosts/start/join_watch.h"
 #include "actors/hosts/start/program_check.h"
@@ -33,6 +34,24 @@ absl::Status check_host_options(const member_options& options) {
   if (options.management.undrain_on_start)
     return absl::InvalidArgumentError("undrain-on-start: needs join");
   return absl::OkStatus();
+}
+
+bool founds_alone(const member_options& options, const host_addresses& cluster) {
+  if (!options.join.empty()) return options.management.expect_hosts == 1;
+  return cluster.size() == cluster.count(node_id(options.id));
+}
+
+// Hosts that place replicas by hand have no cluster map, and know only the ids of those they met.
+absl::Status check_alone(node_id id, storage::group_storage& storage) {
+  TROUPE_TRY_LET(const auto record, read_host_record(storage));
+  std::vector<std::string> listed;
+  for (const auto& host : record.cluster_map().hosts()) listed.push_back(host.address());
+  const auto is_other = [id](const auto& met) {
+    return met.id() != id.value && met.incarnation() != 0;
+  };
+  const bool has_others =
+      listed.empty() ? std::ranges::any_of(record.met(), is_other) : listed.size() > 1;
+  return has_others ? refusal_of_lone_options(listed) : absl::OkStatus();
 }
 
 // A replica that catches up fills its queues. With entities on disk, the default budget would
@@ -78,6 +97,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.id = node_id(options.id);
   o.address = place.address;
   o.cluster = std::move(place.cluster);
+  o.founds_alone = founds_alone(options, o.cluster);
   o.kinds = std::move(kinds);
   o.budgets = budgets_of(options);
   o.balance_leaders = options.balance_leaders;
@@ -104,6 +124,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
     o.cluster.clear();
     o.management.is_on = true;
   }
+  if (o.founds_alone) TROUPE_TRY(check_alone(o.id, *o.storage));
   o.resolve = resolver_of_links(system,
                                 {.timing = o.timing,
                                  .self = o.id,

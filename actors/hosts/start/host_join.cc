@@ -41,6 +41,7 @@ class newcomer {
         scanner_(system, options, how),
         pool_(system, how, options.network),
         founding_(address, options.management.expect_hosts),
+        founds_alone_(options.management.expect_hosts == 1),
         id_(id) {
     entry_.set_address(address);
     entry_.set_zone(options.management.zone);
@@ -72,10 +73,19 @@ class newcomer {
   }
 
   absl::StatusOr<admission> try_to_join(const join_scanner::answers& found) {
+    if (founds_alone_)
+      return absl::InvalidArgumentError(
+          absl::StrCat("expect-hosts: 1 is for a host that stays alone, but `join` leads to ",
+                       found.hosts.front().address));
     founding_.on_cluster_seen();
     std::map<uint64_t, std::string> clusters;
     uint64_t founded_at = 0;
     for (const auto& host : found.hosts) {
+      if (host.reply.founds_alone())
+        return absl::UnavailableError(
+            absl::StrCat(host.address,
+                         " stays alone, since with its options it would found a second cluster if "
+                         "it lost its data; restart it with `join`, and without `expect-hosts=1`"));
       if (host.reply.cluster_map_id() == 0) continue;
       clusters.emplace(host.reply.cluster_map_id(), host.address);
       founded_at = std::max(founded_at, host.reply.standing().founded_at());
@@ -143,6 +153,7 @@ class newcomer {
   link_pool pool_;
   std::set<std::shared_ptr<link_pool::link>> links_;
   founding founding_;
+  const bool founds_alone_;  // as in node_config
   node_id id_;
   proto::ClusterMap::Host entry_;
 };

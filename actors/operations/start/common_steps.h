@@ -3,7 +3,9 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "actors/member.h"
@@ -13,6 +15,10 @@ namespace troupe {
 
 // Checks that the system fits the options, and sets the level of the log.
 absl::Status prepare_start(caf::actor_system& system, const member_options& options);
+
+// The error of a start with node_config::founds_alone, on data that has other members. `addresses`
+// are those of all members, as far as they are known.
+absl::Status refusal_of_lone_options(const std::vector<std::string>& addresses);
 
 // Loads the certificates, and checks that other nodes will accept them at this address.
 absl::StatusOr<security> security_of(caf::actor_system& system, const member_options& options,

@@ -2,8 +2,10 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "actors/command_format.h"
 #include "actors/core/quorum_text.h"
 #include "actors/network/certificate_watcher.h"
@@ -124,6 +126,19 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   return j;
 }
 
+absl::Status check_alone(node_id id, const core::membership& members) {
+  if (members.nodes().size() == members.nodes().count(id)) return absl::OkStatus();
+  std::vector<std::string> addresses;
+  for (const auto& [other, member] : members.nodes()) addresses.push_back(member.address);
+  return refusal_of_lone_options(addresses);
+}
+
+// The node answers when it has read its log. One that has failed reports that by itself.
+absl::Status check_alone(raft node) {
+  const auto known = node.status(duration::max()).get();
+  return known.ok() ? check_alone(known.value.id, known.value.members) : absl::OkStatus();
+}
+
 // Opens the log. If the directory is locked, the error gives advice: a program that starts two
 // members with the same options holds that lock itself.
 absl::StatusOr<std::shared_ptr<storage::log_storage>> open_log(const node_options& o) {
@@ -182,6 +197,14 @@ absl::StatusOr<security> own_security(const tls_files& files, const std::string&
   TROUPE_TRY_LET(auto how, load_security(files));
   TROUPE_TRY(check_own_certificate(how, address));
   return how;
+}
+
+absl::Status refusal_of_lone_options(const std::vector<std::string>& addresses) {
+  return absl::InvalidArgumentError(
+      absl::StrCat("this node has other members, but with its options it would found a second "
+                   "cluster if it lost its data. Start it with `join`",
+                   addresses.empty() ? "" : " set to ", absl::StrJoin(addresses, ","),
+                   ", and without a `cluster` of one voter or `expect-hosts=1`"));
 }
 
 absl::Status prepare_start(caf::actor_system& system, const member_options& options) {
@@ -269,10 +292,13 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
                                  .own_address = o.address,
                                  .listen_host = setup.listen.host},
                                 setup.network);
+  o.founds_alone = o.genesis.voters() == std::set{o.id};
+  if (o.founds_alone) TROUPE_TRY(check_alone(o.id, o.genesis));
   TROUPE_TRY(check(o));
   auto joining = join_options_of(setup);  // storage and machine belong to the node afterwards
   TROUPE_TRY_LET(auto node, start_node(system, o));
-  auto ready = setup.on_started ? setup.on_started(node) : absl::OkStatus();
+  auto ready = o.founds_alone ? check_alone(node) : absl::OkStatus();
+  if (ready.ok() && setup.on_started) ready = setup.on_started(node);
   if (ready.ok())
     ready = publish(node, system, setup.listen, setup.security, setup.network).status();
   if (!ready.ok()) {

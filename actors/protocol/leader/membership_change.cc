@@ -74,6 +74,14 @@ bool membership_change::on_order(const change_members& order, activity leader, i
     answer({raft_errc::invalid, {}, {}, std::string(goal.status().message())});
     return false;
   }
+  if (node_.config.founds_alone && goal->nodes().size() > 1) {
+    answer({raft_errc::not_allowed,
+            node_.id,
+            {},
+            "the leader stays alone, since with its options it would found a second cluster if it "
+            "lost its data; restart it with `join`"});
+    return false;
+  }
   if (auto why = obstacle_to_settings(*goal, leader.now); !why.empty()) {
     answer({raft_errc::not_allowed, node_.id, {}, std::move(why)});
     return false;

@@ -35,6 +35,7 @@ TEST(closed_port_test, beyond_loopback_a_port_needs_credentials_or_the_word_inse
     EXPECT_TRUE(absl::StrContains(check("0.0.0.0", {}, {kind}).message(), "takes no secret"));
     EXPECT_TRUE(check("0.0.0.0", {.insecure = true}, {kind}).ok());
     EXPECT_TRUE(check("0.0.0.0", {}, {.kind = kind, .shares_port = true}).ok());
+    EXPECT_FALSE(check(std::string(300, 'x'), {}, {kind}).ok()) << "a name that does not resolve";
   }
 }
 

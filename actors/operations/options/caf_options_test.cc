@@ -126,6 +126,12 @@ absl::StatusOr<member_options> parsed_from_disk(const std::string& bytes) {
   return options_of(config);
 }
 
+TEST(caf_options_test, the_null_device_is_an_empty_file) {
+  std::string program = "program", flag = "--config-file=/dev/null";
+  char* argv[] = {program.data(), flag.data()};
+  EXPECT_FALSE(host_config().parse(2, argv));
+}
+
 TEST(caf_options_test, a_file_has_the_encodings_and_comments_of_the_redis_nodes) {
   const std::string text =
       "# the shop\r\ntroupe { # ours\r\n; more\rdata-dir=\"/a\\\" #1\" # it's new\r\n}";

@@ -31,6 +31,7 @@ std::optional<std::string> path_of_config(caf::actor_system_config& config,
 // Each line keeps its number.
 absl::StatusOr<std::string> text_for_caf(const caf::actor_system_config& config,
                                          const std::string& path) {
+  if (path == "/dev/null") return "";  // the usual way to keep CAF from reading its default file
   constexpr size_t max_bytes = 1 << 20;
   TROUPE_TRY_LET(const auto bytes, storage::read_bounded_file(path, max_bytes));
   if (bytes.size() > max_bytes) return absl::InvalidArgumentError("has more than 1 MiB");

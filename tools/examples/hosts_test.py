@@ -58,6 +58,13 @@ class HostsTest(unittest.TestCase):
         self.assertEqual(host.end(), 0)
         return shutil.copytree(self.data(host), f'{nodes.make_dir()}/copy')
 
+    def test_a_host_that_has_met_others_does_not_start_with_a_cluster_of_one(self):
+        first = self.hosts[0]
+        self.assertEqual(first.end(), 0)
+        first.command = [flag.partition(',')[0] for flag in first.command]
+        self.assertEqual(first.start().process.wait(60), 2)
+        self.assertIn('has other members', first.end_of_log())
+
     def test_hosts_move_one_alone_and_then_all_at_once(self):
         first, second, third = self.hosts
         moved = self.host(3, self.port + 3, data=self.copy(third)).start()

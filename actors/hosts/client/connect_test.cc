@@ -103,13 +103,16 @@ class connect_test : public testing::Test {
   }
   group_host start_host(uint64_t id, size_t max_clients = 10) {
     auto o = options_for(id);
-    o.cluster = "1=" + address(1);
+    o.cluster = "1=" + address(1) + (is_first_alone_ ? "" : ",2=" + address(2));
     o.network.max_clients = max_clients;
     auto& system = new_system();
     const auto kind = kind_of<connecting::counter>(receiver_in(system));
     return start_group_host(system, o,
                             {with_leader_actor<connecting::counter>(kind, at_leader, &events_, id)})
         .value();
+  }
+  static absl::Status create_sum_at(const group_host& host) {
+    return host.create("sum", log_name_of<connecting::counter>(), {host.id()}, patience);
   }
   sum_handle start_member(uint64_t id) {
     auto o = options_for(id);
@@ -135,11 +138,13 @@ class connect_test : public testing::Test {
   }
 
   const std::string dir_ = absl::StrCat(testing::TempDir(), "/connect-", ::getpid());
+  bool is_first_alone_ = false;  // so it creates groups before the second host runs
   event_list events_;
   std::list<process> processes_;
 };
 
 TEST_F(connect_test, a_process_has_one_connection_and_one_beyond_the_limit_is_told_why) {
+  is_first_alone_ = true;
   const auto first = start_host(1, /*max_clients=*/1);
   auto& client = new_system();
   std::vector<sum_handle> handles;
@@ -166,7 +171,7 @@ TEST_F(connect_test, a_client_and_the_leaders_actor_follow_a_group_to_another_ho
   const auto outside =
       connect_async<connecting::counter>(new_system(), {address(1)}, {.group = "sum"}).value();
   auto early = std::async(std::launch::async, [&] { return ask(outside, add{}); });
-  ASSERT_TRUE(spawn_replicated<connecting::counter>(first, "sum").ok());
+  ASSERT_EQ(create_sum_at(first), absl::OkStatus());
   EXPECT_EQ(early.get(), "1");
   EXPECT_EQ(ask(inside, add{}), "2");
   EXPECT_TRUE(events_.await("1 leads sum=sum"));
@@ -187,7 +192,7 @@ TEST_F(connect_test, a_client_and_the_leaders_actor_follow_a_group_to_another_ho
 TEST_F(connect_test, a_client_stays_with_its_hosts_when_others_take_the_address_that_it_was_given) {
   auto first = start_host(1);
   const auto second = start_host(2);
-  ASSERT_TRUE(spawn_replicated<connecting::counter>(first, "sum").ok());
+  ASSERT_EQ(create_sum_at(first), absl::OkStatus());
   ASSERT_TRUE(first.move_replica("sum", first.id(), second.id()).ok());
   const auto client = connect_to(new_system(), "sum").value();
   EXPECT_EQ(ask(client, add{}), "1");

@@ -202,9 +202,9 @@ absl::StatusOr<security> own_security(const tls_files& files, const std::string&
 absl::Status refusal_of_lone_options(const std::vector<std::string>& addresses) {
   return absl::InvalidArgumentError(
       absl::StrCat("this node has other members, but with its options it would found a second "
-                   "cluster if it lost its data. Start it with `join`",
-                   addresses.empty() ? "" : " set to ", absl::StrJoin(addresses, ","),
-                   ", and without a `cluster` of one voter or `expect-hosts=1`"));
+                   "cluster if it lost its data. Start it with the same id and address, without "
+                   "`expect-hosts=1`, and with either a `cluster` of all members or `join`",
+                   addresses.empty() ? "" : " set to ", absl::StrJoin(addresses, ",")));
 }
 
 absl::Status prepare_start(caf::actor_system& system, const member_options& options) {
@@ -297,8 +297,8 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
   TROUPE_TRY(check(o));
   auto joining = join_options_of(setup);  // storage and machine belong to the node afterwards
   TROUPE_TRY_LET(auto node, start_node(system, o));
-  auto ready = o.founds_alone ? check_alone(node) : absl::OkStatus();
-  if (ready.ok() && setup.on_started) ready = setup.on_started(node);
+  auto ready = setup.on_started ? setup.on_started(node) : absl::OkStatus();
+  if (ready.ok() && o.founds_alone) ready = check_alone(node);
   if (ready.ok())
     ready = publish(node, system, setup.listen, setup.security, setup.network).status();
   if (!ready.ok()) {

@@ -79,7 +79,7 @@ bool membership_change::on_order(const change_members& order, activity leader, i
             node_.id,
             {},
             "the leader stays alone, since with its options it would found a second cluster if it "
-            "lost its data; restart it with `join`"});
+            "lost its data; restart it with `join`, or with a `cluster` of all members"});
     return false;
   }
   if (auto why = obstacle_to_settings(*goal, leader.now); !why.empty()) {

@@ -59,7 +59,8 @@ exit_code report_host(const choices& chosen, node_id host, const std::string& di
       chosen, {{"node", host.value}, {"groups", groups}, {"data_dir", dir}},
       absl::StrCat("host ", host.value, " is the only member of ", groups,
                    " groups: start it, and start the other hosts empty, with --troupe.join\n"
-                   "if you place replicas by hand, leave that option out, and `ctl add-host` each\n"
+                   "if you place replicas by hand, give all hosts one --troupe.cluster instead, "
+                   "and `ctl add-host` each\n"
                    "timers and tasks wait until you run `ctl release`; `ctl held` lists them\n",
                    advice));
 }

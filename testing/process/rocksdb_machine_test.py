@@ -166,6 +166,14 @@ class RocksdbMachineTest(unittest.TestCase):
         self.assertIn('start this node with --machine=rocksdb', node.log())
         self.assertNotIn('\nready\n', node.log())
 
+    def test_a_node_that_returns_to_memory_before_a_snapshot_leaves_no_database(self):
+        node = self.alone()
+        self.assertEqual(node.call('SET', 'k', 'v'), 'OK')
+        node.kill()
+        node.flags.remove(*ON_ROCKSDB)
+        self.assertEqual(node.start().call('GET', 'k'), 'v')
+        self.assertFalse(os.path.exists(f'{node.data_dir()}/machine/state'))
+
     def test_a_state_that_is_larger_than_its_memory_is_served(self):
         node = self.alone()
         snapshot_process_test.fill(node, LARGE_MEGABYTES)

@@ -24,6 +24,15 @@ namespace {
 // A long batch, or a snapshot that is loaded, adds about this much to the changes that wait.
 constexpr size_t most_changes = 4 << 20;
 
+uint64_t size_of_tables(rocksdb::DB& database) {
+  uint64_t bytes = 0;
+  database.GetIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &bytes);
+  return bytes;
+}
+
+// What a snapshot leaves free for merges.
+uint64_t space_for_merges(const rocksdb::Options& o) { return 4 * o.write_buffer_size; }
+
 }  // namespace
 
 rocksdb::Options options_for_a_machine(const database_memory& memory) {
@@ -241,9 +250,7 @@ void rocksdb_machine::note_damage(const std::string& why) {
 // The free space of the disk beside a copy of all tables.
 uint64_t rocksdb_machine::room() const {
   const uint64_t free = storage::free_bytes_at(files_, options_.dir);
-  uint64_t tables = 0;
-  state_->database().GetIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &tables);
-  return free - std::min(free, tables);
+  return free - std::min(free, size_of_tables(state_->database()));
 }
 
 // Old values stay in the tables until these are merged, and each snapshot copies them. Where room
@@ -276,7 +283,7 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
   };
   commit();
   if (const auto s = fit_to_disk(); !s.ok()) TROUPE_EVENT(warn) << s.message();
-  const uint64_t for_merges = 4 * options_.database.write_buffer_size;
+  const uint64_t for_merges = space_for_merges(options_.database);
   const auto has_room = [this, for_merges] {
     return storage::free_bytes_at(files_, options_.dir) > for_merges;
   };
@@ -304,6 +311,9 @@ absl::StatusOr<bool> rocksdb_machine::remove_erased() {
   if (!state_->eraser().has_begun()) {
     if (engine_->has_garbage() || !(between_entries_ || state_->is_committed())) return false;
     commit();
+    // The old snapshot keeps the tables that the pass replaces, until there is room for a new one.
+    if (room() <= size_of_tables(state_->database()) + space_for_merges(options_.database))
+      return absl::ResourceExhaustedError("the disk needs room for two copies of the tables");
   }
   auto is_done = state_->eraser().poll();
   if (absl::IsDataLoss(is_done.status())) note_damage(std::string(is_done.status().message()));

@@ -1,5 +1,6 @@
 #include "tools/node/machines.h"
 
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -15,10 +16,16 @@ absl::StatusOr<std::shared_ptr<machine>> open_machine(const node_flags& flags,
                                                       const storage::log_storage& log,
                                                       const machine_links& links) {
   links.services.feed->notifications = flags.notifications;
-  if (!flags.on_rocksdb)
+  const auto dir = flags.data_dir + "/machine";
+  if (!flags.on_rocksdb) {
+    // The databases of an earlier start would keep erased data. Snapshot and log have all of it.
+    std::error_code ignored;
+    for (const auto* name : {"/state", "/old", "/incoming", "/checkpoint"})
+      std::filesystem::remove_all(dir + name, ignored);
     return std::make_shared<kv::machine>(links.invited, links.gauge, links.services);
+  }
   kv::rocksdb_machine_options o;
-  o.dir = flags.data_dir + "/machine";
+  o.dir = dir;
   o.incarnation = log.incarnation();
   o.gateway = links.invited;
   o.gauge = links.gauge;

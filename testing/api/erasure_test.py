@@ -39,8 +39,8 @@ class ErasureTest(unittest.TestCase):
         return nodes.await_until(path, lambda: (answer := host.call(path, body))[0] == 200
                                  and answer, 60)[1]
 
-    def test_ctl_snapshot_removes_it_at_once(self):
-        cluster = self.start_and_erase_a_room()
+    def test_ctl_snapshot_removes_it_at_once_also_from_the_disk_store(self):
+        cluster = self.start_and_erase_a_room('--troupe.entity-store=disk')
         for host in cluster:
             # A follower without a leader would not know of the erasure.
             nodes.await_until('the room is gone', lambda host=host: ctl.run(

@@ -86,7 +86,9 @@ class cached_database {
     check();
     if (!database_) return true;
     write_back();
-    return database_->remove_erased();
+    auto is_done = database_->remove_erased();
+    if (!is_done.ok() && !absl::IsResourceExhausted(is_done.status())) fail(is_done.status());
+    return is_done;
   }
 
  private:

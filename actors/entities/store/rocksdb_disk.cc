@@ -138,7 +138,13 @@ class rocksdb_database final : public record_database {
 
   absl::StatusOr<bool> remove_erased() override {
     const bool has_cursors = compactor_.use_count() > 1;
-    return has_cursors ? false : eraser_->poll();
+    if (has_cursors) return false;
+    auto is_done = eraser_->poll();
+    // A compaction that has run out of space is final, unlike a pass that did not begin.
+    uint64_t errors = 0;
+    db_->GetIntProperty(rocksdb::DB::Properties::kBackgroundErrors, &errors);
+    if (!is_done.ok() && errors != 0) return absl::InternalError(is_done.status().message());
+    return is_done;
   }
 
  private:

@@ -252,6 +252,11 @@ TEST_F(damaged_table_test, so_does_a_backward_scan) {
   EXPECT_THROW(scan(/*is_backward=*/true), machine_storage_failure);
 }
 
+TEST_F(damaged_table_test, so_does_the_removal_of_erased_records) {
+  damage_first_record_of_second_table();
+  EXPECT_THROW(remove_erased(*store_).IgnoreError(), machine_storage_failure);
+}
+
 TEST_F(damaged_table_test, so_does_the_reader_of_a_snapshot) {
   damage_first_record_of_second_table();
   EXPECT_THROW(read_all(map_->begin_reading()), machine_storage_failure);

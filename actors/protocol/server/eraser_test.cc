@@ -5,6 +5,7 @@
 #include <caf/event_based_actor.hpp>
 #include <gtest/gtest.h>
 
+#include "actors/command_format.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/protocol/state/bytes_source.h"
 #include "storage/durable/durable_storage.h"
@@ -45,6 +46,7 @@ struct one_value final : machine {
   }
   log_time due() const override { return expiry; }
   absl::StatusOr<bool> remove_erased() override {
+    if (absl::IsDataLoss(failure)) throw machine_storage_failure("its disk has failed");
     TROUPE_TRY(failure);
     if (!std::exchange(is_removing, true)) removing = leftover;
     if (is_slow) return false;
@@ -262,6 +264,13 @@ TEST_F(eraser_test, orders_wait_for_each_other) {
   EXPECT_EQ(got(std::move(first)).code, raft_errc::none);
   EXPECT_EQ(got(std::move(second)).code, raft_errc::none);
   EXPECT_EQ(nodes_with_secret(), 0U);
+}
+
+TEST_F(eraser_test, a_failure_of_the_machines_disk_ends_the_node) {
+  start_all({1});
+  machines_[0]->failure = absl::DataLossError("");
+  pass(period);
+  EXPECT_EQ(nodes_[0].metrics().failure, raft_errc::storage_failed);
 }
 
 TEST_F(eraser_test, a_failure_is_told_and_tried_again) {

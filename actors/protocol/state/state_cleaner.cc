@@ -1,5 +1,6 @@
 #include "actors/protocol/state/state_cleaner.h"
 
+#include "actors/command_format.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
@@ -7,17 +8,6 @@ namespace troupe {
 namespace {
 
 constexpr duration removal_pause = std::chrono::milliseconds(20);
-
-// An exception only ends the erasure, which changes no state.
-absl::StatusOr<bool> remove_erased_from(machine& m) {
-  try {
-    return m.remove_erased();
-  } catch (const std::exception& e) {
-    return absl::InternalError(e.what());
-  } catch (...) {
-    return absl::InternalError("an exception that is no std::exception");
-  }
-}
 
 }  // namespace
 
@@ -45,8 +35,22 @@ void state_cleaner::begin() {
   });
 }
 
+// An erasure changes no state, so only a failure of the machine's disk ends the node.
+absl::StatusOr<bool> state_cleaner::call_machine() {
+  try {
+    return machine_.remove_erased();
+  } catch (const machine_storage_failure& e) {
+    on_storage_failure_(e.what());
+    return absl::InternalError(e.what());
+  } catch (const std::exception& e) {
+    return absl::InternalError(e.what());
+  } catch (...) {
+    return absl::InternalError("an exception that is no std::exception");
+  }
+}
+
 void state_cleaner::remove_some() {
-  const auto is_done = remove_erased_from(machine_);
+  const auto is_done = call_machine();
   is_removing_ = is_done.ok() && !*is_done;
   if (is_removing_) return next_.set(self_, self_->clock().now() + removal_pause);
   if (!clean_up_to_) return begin();

@@ -5,7 +5,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <string>
+#include <utility>
 
 #include "actors/machine.h"
 #include "actors/protocol/messages/alarm.h"
@@ -19,8 +22,13 @@ class state_cleaner {
  public:
   using self_ptr = state_machine_actor::pointer;
 
-  state_cleaner(self_ptr self, machine& of, snapshot_maker& snapshots, digest_maker& digests)
-      : self_(self), machine_(of), snapshots_(snapshots), digests_(digests) {}
+  state_cleaner(self_ptr self, machine& of, snapshot_maker& snapshots, digest_maker& digests,
+                std::function<void(const std::string& why)> on_storage_failure)
+      : self_(self),
+        machine_(of),
+        snapshots_(snapshots),
+        digests_(digests),
+        on_storage_failure_(std::move(on_storage_failure)) {}
 
   // The entry at this index may have erased or overwritten data.
   void note_change(log_index at) {
@@ -35,6 +43,7 @@ class state_cleaner {
 
  private:
   void begin();
+  absl::StatusOr<bool> call_machine();
   void remove_some();
   void make_snapshot();
   void fail(raft_errc why);
@@ -43,6 +52,7 @@ class state_cleaner {
   machine& machine_;
   snapshot_maker& snapshots_;
   digest_maker& digests_;
+  const std::function<void(const std::string& why)> on_storage_failure_;
   log_index changed_;
   instant changed_at_;
 

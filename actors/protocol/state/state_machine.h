@@ -184,7 +184,9 @@ class state_machine {
   bool answering_ = false;                                            // answer_more is under way
   digest_maker digests_;
   snapshot_maker snapshots_;
-  state_cleaner cleaner_{self_, *options_.hosted, snapshots_, digests_};
+  state_cleaner cleaner_{
+      self_, *options_.hosted, snapshots_, digests_,
+      [this](const std::string& why) { exit_with(raft_errc::storage_failed, why); }};
   subscribers subscribers_{self_, *options_.node, *options_.hosted, [this] { return usable(); }};
   commit_notifier commits_{self_, *options_.node};
   problem_slot hold_problem_{options_.node->board};

@@ -71,7 +71,10 @@ void eraser::on_snapshot_news(const snapshot_news& m) {
 // rest is for its work, and for retries. One that is overdue, as after a start, comes soon.
 void eraser::schedule() {
   if (!note_ || current_) return;
-  if (period() == duration()) return due_.cancel();
+  if (period() == duration()) {
+    late_.cancel();
+    return due_.cancel();
+  }
   const duration soon = period() / 1024;
   auto wait = std::max(soon + part_of(soon), retry_pause_);
   if (note_->at) wait = std::max(wait, period() / 2 + part_of(period() / 4) - time_since_note());
@@ -80,11 +83,21 @@ void eraser::schedule() {
 
 // Without a note, as at the first start, the period begins now.
 void eraser::on_due() {
-  if (note_->at) return begin(/*is_ordered=*/false);
+  if (note_->at) {
+    late_.set_by(self_, now() + period() / 4);
+    return begin(/*is_ordered=*/false);
+  }
   note_->at = node_.clock(now());
   self_->request(node_.sink, caf::infinite, note_erasure{*note_})
       .then([](const done&) {}, [](const caf::error&) { /* an erasure has a newer one */ });
   schedule();
+}
+
+// One failed attempt is no news, as while a snapshot loads. An attempt may also never end.
+void eraser::warn_of_delay() {
+  TROUPE_EVENT(warn) << "erased data is not removed in time: "
+                     << (last_failure_.empty() ? "the removal has not ended" : last_failure_);
+  if (period() != duration()) late_.set(self_, now() + period() / 4);
 }
 
 caf::result<admin_reply> eraser::on_order(duration timeout) {
@@ -122,6 +135,7 @@ void eraser::answer_overdue_orders() {
 
 void eraser::on_tick(const tick& t) {
   if (due_.on_tick(self_, t)) on_due();
+  if (late_.on_tick(self_, t)) warn_of_delay();
   if (followers_.on_tick(self_, t)) purge_when_followers_allow();
   if (overdue_.on_tick(self_, t)) answer_overdue_orders();
 }
@@ -194,8 +208,8 @@ void eraser::end(const admin_reply& result) {
   const auto ended = *std::exchange(current_, std::nullopt);
   const bool has_failed = result.code != raft_errc::none;
   // A node that has applied nothing has nothing to erase.
-  if (has_failed && !ended.is_ordered && result.code != raft_errc::not_ready)
-    TROUPE_EVENT(warn) << "erased data cannot be removed for now: " << result.why;
+  if (!has_failed || result.code == raft_errc::not_ready) late_.cancel();
+  last_failure_ = has_failed ? result.why : "";
   retry_pause_ =
       has_failed ? std::clamp(2 * retry_pause_, period() / 1024, period() / 16) : duration();
   node_.board->post([&](metrics& m) {

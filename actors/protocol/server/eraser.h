@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "actors/protocol/messages/alarm.h"
@@ -51,6 +52,7 @@ class eraser {
   duration part_of(duration whole) const;
   duration time_since_note() const;
   void on_due();
+  void warn_of_delay();
   void take(order o);
   void answer_overdue_orders();
 
@@ -75,7 +77,8 @@ class eraser {
   uint64_t erasures_ = 0;
   std::optional<erasure> current_;
   std::optional<std::vector<order>> next_;  // orders that came too late for the current one
-  alarm due_, followers_, overdue_;
+  std::string last_failure_;
+  alarm due_, late_, followers_, overdue_;
 };
 
 }  // namespace troupe

@@ -266,6 +266,21 @@ TEST_F(eraser_test, orders_wait_for_each_other) {
   EXPECT_EQ(nodes_with_secret(), 0U);
 }
 
+TEST_F(eraser_test, a_removal_that_does_not_end_gets_a_warning_when_the_time_is_up) {
+  const auto warns_within = [this](duration time) {
+    testing::internal::CaptureStderr();
+    pass(time);
+    return testing::internal::GetCapturedStderr().find("not removed in time") != std::string::npos;
+  };
+  start_all({1});
+  machines_[0]->is_slow = true;
+  EXPECT_FALSE(warns_within(period / 8 * 5));
+  EXPECT_TRUE(warns_within(period / 2));
+  machines_[0]->is_slow = false;
+  pass(period / 8);
+  EXPECT_FALSE(warns_within(2 * period));
+}
+
 TEST_F(eraser_test, a_failure_of_the_machines_disk_ends_the_node) {
   start_all({1});
   machines_[0]->failure = absl::DataLossError("");

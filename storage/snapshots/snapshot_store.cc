@@ -321,8 +321,12 @@ absl::Status snapshot_store::give_up() {
 absl::Status snapshot_store::keep() {
   if (!begun_) return absl::FailedPreconditionError(absl::StrCat(dir_, ": none was begun"));
   const auto path = path_of(*begun_);
+  // A snapshot of the same entry may still be read, and must be freed in pieces like any other.
+  const auto replaced = absl::StrCat(path, ".old", unfinished);
+  const bool replaces = newest_ && newest_->path == path && files_.link(path, replaced).ok();
   TROUPE_TRY(files_.rename(part_of(*begun_), path));
   TROUPE_TRY(files_.sync_dir(dir_));
+  if (replaces) TROUPE_TRY(removed_.add(files_, replaced, readers_[*begun_]));
   begun_.reset();
   TROUPE_TRY_LET(const auto kept, snapshot_reader::open(files_, path));
   newest_ = describe(*kept, path);

@@ -86,7 +86,7 @@ caf::error host_config::parse(int argc, char** argv, const char* file) {
     std::_Exit(2);
   }
   std::istringstream lines(*text);
-  auto why = parse(arguments, lines);
+  auto why = parse(argc, argv, lines);
   // CAF's error does not always name the option, so each is tried alone.
   for (int i = 1; why && i < argc; ++i) {
     std::vector<std::string> words{argv[i]};

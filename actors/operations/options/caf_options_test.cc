@@ -109,6 +109,7 @@ TEST(caf_options_test, a_misspelled_variable_is_named_but_not_one_of_another_pro
   for (const auto& [variable, meant] : {std::pair("TROUPE_DATADIR", "TROUPE_DATA_DIR"),
                                         {"troupe_data_dir", "TROUPE_DATA_DIR"},
                                         {"TROUPE_API_TOKENS_FILE", "TROUPE_API_TOKEN_FILE"},
+                                        {"TROUPE_SECRET", "TROUPE_SECRET_FILE"},
                                         {"TROUPE_RAFT_ADDRESS", "use TROUPE_ADDRESS"}})
     EXPECT_NE(log_with(variable).find(meant), std::string::npos) << variable;
   for (const auto* variable : {"TROUPE_PORT", "TROUPE_SERVICE_HOST", "TROUPE_PORT_7101_TCP_ADDR",

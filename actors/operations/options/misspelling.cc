@@ -47,7 +47,11 @@ std::vector<misspelled_variable> misspelled_variables(std::string_view prefix,
     const std::string name(assignment.substr(0, assignment.find('=')));
     const auto in_capitals = absl::AsciiStrToUpper(name);
     if (!in_capitals.starts_with(prefix) || std::ranges::count(known, name) != 0) continue;
-    if (auto hint = did_you_mean(in_capitals, known); !hint.empty())
+    // A name may also lack its last words, as TROUPE_SECRET does.
+    const auto longer = std::ranges::find_if(
+        known, [&](const auto& whole) { return whole.starts_with(in_capitals + "_"); });
+    if (auto hint = did_you_mean(longer != known.end() ? *longer : in_capitals, known);
+        !hint.empty())
       found.push_back({name, std::move(hint)});
   }
   return found;

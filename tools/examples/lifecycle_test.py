@@ -155,8 +155,8 @@ class LifecycleTest(unittest.TestCase):
 
     def test_a_host_that_would_found_a_cluster_alone_has_no_other_hosts(self):
         first, second = self.hosts(2)
-        join, lone = first.command[-1], list(first.command[:-1])
-        self.assertIn('--troupe.join', join)
+        join, = (flag for flag in first.command if flag.startswith('--troupe.join'))
+        lone = [flag for flag in first.command if flag != join]
         second.start()
         for flags in [], [f'--troupe.join=127.0.0.1:{first.raft_port}', '--troupe.expect-hosts=1']:
             first.command = lone + flags

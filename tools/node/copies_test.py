@@ -9,7 +9,7 @@ from testing.process import ctl, nodes
 
 def copy_of(test, node, *flags):
     """Returns a node at other addresses with a copy of this stopped node's directory."""
-    copy = nodes.member(test, node.number, *flags)
+    copy = nodes.member(test, node.number, f'--join=127.0.0.1:{node.raft_port}', *flags)
     shutil.copytree(f'{node.directory}/.local', f'{copy.directory}/.local')
     return copy
 

@@ -112,7 +112,8 @@ class connect_test : public testing::Test {
         .value();
   }
   static absl::Status create_sum_at(const group_host& host) {
-    return host.create("sum", log_name_of<connecting::counter>(), {host.id()}, patience);
+    return host.create("sum", log_name_of<connecting::counter>(), {{host.id(), host.address()}},
+                       patience);
   }
   sum_handle start_member(uint64_t id) {
     auto o = options_for(id);

@@ -1,10 +1,12 @@
 #include "actors/entities/hosted_shard.h"
 
+#include <optional>
 #include <utility>
 
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/machine/shard_machine.h"
 #include "actors/entities/release_0_5/request_machine.h"
+#include "actors/entities/replica/row_tables.h"
 #include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated/actor_snapshot.h"
 #include "proto/check.h"
@@ -77,8 +79,13 @@ class hosted_shard final : public machine, public wrapper_hooks {
 
   std::unique_ptr<snapshot_source> begin_snapshot() override { return current_->begin_snapshot(); }
   std::unique_ptr<digest_source> begin_digest() override { return current_->begin_digest(); }
+  // The leader frees erased rows in steps. Later erasures do not count, or the wait might not end.
   absl::StatusOr<bool> remove_erased() override {
-    return store_->content().records->remove_erased();
+    if (!removal_began_at_) removal_began_at_ = store_->content().last_number;
+    if (has_rows_erased_before(*removal_began_at_)) return false;
+    auto is_done = store_->content().records->remove_erased();
+    if (!is_done.ok() || *is_done) removal_began_at_.reset();
+    return is_done;
   }
   std::optional<uint64_t> take_checksum() override { return current_->take_checksum(); }
   void set_version(machine_version now) override { current_->set_version(now); }
@@ -107,6 +114,11 @@ class hosted_shard final : public machine, public wrapper_hooks {
   const actor_description& description() const { return identity_.program.description(); }
   // A snapshot or a digest may have met the failure, and neither ends the replica.
   void check_disk() const { store_->content().records->check(); }
+  bool has_rows_erased_before(uint64_t entry) const {
+    const auto* sets = store_->table_of(table_of_erased_sets());
+    return sets != nullptr && sets->size() != 0 &&
+           erased_set::of_record(sets->first_key_from("")).after_entry < entry;
+  }
   void update_account() { account_.update(*store_, current_->library().keys); }
 
   std::unique_ptr<shard_machine> new_shard_machine() const {
@@ -114,6 +126,7 @@ class hosted_shard final : public machine, public wrapper_hooks {
   }
   template <class Machine>
   void use(std::unique_ptr<Machine> next) {
+    removal_began_at_.reset();
     store_ = &next->store();
     current_ = std::move(next);
     old_machine_ = dynamic_cast<request_machine*>(current_.get());
@@ -139,6 +152,7 @@ class hosted_shard final : public machine, public wrapper_hooks {
   const shard_store* store_ = nullptr;      // of that machine
   request_machine* old_machine_ = nullptr;  // that machine, until the switch
   uint64_t applied_commands_ = 0;
+  std::optional<uint64_t> removal_began_at_;  // an outcome_entry::number
 };
 
 }  // namespace

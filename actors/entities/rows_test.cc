@@ -345,6 +345,16 @@ TEST_F(rows_test, erased_rows_are_gone_at_once_and_their_space_is_freed_in_small
   EXPECT_LT(snapshot_bytes(), empty + 200);
 }
 
+TEST_F(rows_test, a_removal_of_erased_data_waits_for_the_rows_that_were_erased_before_it) {
+  for (const auto* key : {"a", "b"}) change(key, {.puts = numbers(0, 1000)});
+  change("a", {.closes = true});
+  EXPECT_FALSE(leader_->remove_erased().value());
+  finish_due_work();
+  change("b", {.closes = true});
+  EXPECT_TRUE(leader_->remove_erased().value());
+  EXPECT_FALSE(leader_->remove_erased().value()) << "the next one waits for those of b";
+}
+
 TEST_F(rows_test, rows_alone_keep_their_owner_stored_and_show_in_its_feed) {
   const auto read_feed = [&](std::optional<feed_position> from) {
     return answer<change_page>(shard_request::changes, change_query{id_of<board<1>>(), from});

@@ -109,9 +109,10 @@ admin_reply pulses::refuse_stranger(node_id id, const std::string& address) {
   const auto who =
       absl::StrCat("host ", id.value, " at ", absl::CHexEscape(address.substr(0, 300)));
   if (!identity_.opts_in() && identity_.note_stranger(who))
-    TROUPE_EVENT(warn) << who
-                       << " has dialled this new host. No option names it, so it is refused as one "
-                          "of another cluster";
+    TROUPE_EVENT(warn)
+        << who
+        << " has dialled this new host. No option names it, so it is refused as one "
+           "of another cluster. To belong to that cluster, restart this host with `join`";
   return {raft_errc::not_allowed, {}, {}, "it belongs to another cluster"};
 }
 

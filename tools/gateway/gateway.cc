@@ -34,8 +34,9 @@ constexpr std::string_view cannot_follow =
     "-NOLEADER this node cannot follow a leader; nothing happened, try another node\r\n";
 
 constexpr std::string_view denied =
-    "-DENIED this node is in protected mode, since clients need no password, and serves only its "
-    "own machine; start it with --users or --client_tls_ca, or with --protected_mode=false if only "
+    "-DENIED this node is in protected mode, since clients need no password, and serves only "
+    "clients on loopback; start it with --users or --client_tls_ca, or with --protected_mode=false "
+    "if only "
     "trusted machines can reach it\r\n";
 
 port_kind port_of(const client& c) {

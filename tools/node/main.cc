@@ -55,7 +55,7 @@ void warn_of_strangers(const node_flags& n) {
                          "; see --client_tls_cert, and --users for who may do what"));
   if (n.access.protected_mode && needs_no_password(n.access.users.get()) &&
       listens_beyond_loopback(n.client_address))
-    warn(n, "PROTECTED MODE: Redis clients of other machines are refused; see --users");
+    warn(n, "PROTECTED MODE: only Redis clients on loopback are served, until you set --users");
   for (const auto& text : access_warnings(n.access)) warn(n, text);
 }
 

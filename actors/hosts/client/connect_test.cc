@@ -111,9 +111,9 @@ class connect_test : public testing::Test {
                             {with_leader_actor<connecting::counter>(kind, at_leader, &events_, id)})
         .value();
   }
-  static absl::Status create_sum_at(const group_host& host) {
-    return host.create("sum", log_name_of<connecting::counter>(), {{host.id(), host.address()}},
-                       patience);
+  absl::Status create_sum_at(const group_host& host) {
+    return host.create("sum", log_name_of<connecting::counter>(),
+                       {{host.id(), address(host.id().value)}}, patience);
   }
   sum_handle start_member(uint64_t id) {
     auto o = options_for(id);

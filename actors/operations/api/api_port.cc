@@ -231,7 +231,8 @@ absl::Status api_port::serve(const caf::actor& root, shutdown_hook& hook) {
 
 std::optional<http::reply> api_port::check(const http::request& head) {
   if (auto refused = check_caller(head)) return refused;
-  if (!serves_ || is_held_) return api_error(503, "the service is starting");
+  if (!serves_ || is_held_)
+    return api_error(503, "the service is starting; its log says what it waits for");
   if (head.path == document_path) {
     if (is_get_or_head(head)) return refusal_of_conditions(head, condition_target::untagged_read);
     return with_header(api_error(405, "use GET"), "Allow: GET, HEAD");

@@ -100,10 +100,9 @@ class join {
       return again(
           &join::look,
           absl::StrCat("the cluster knows node ", options_.id.value, ", at ", me->second.address,
-                       ", with another data directory. If that one is lost for good, `ctl "
-                       "--node=",
-                       contacts_.front().address, " remove ", options_.id.value,
-                       "` lets this node join; else it needs another --id"));
+                       ", with another data directory. A new node needs another --id, and an empty "
+                       "directory. If it replaces a node that is lost for good, run `ctl --node=",
+                       contacts_.front().address, " remove ", options_.id.value, "`"));
     again(&join::look, "the leader has not sent its log yet");
   }
 

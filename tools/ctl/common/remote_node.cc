@@ -1,5 +1,6 @@
 #include "tools/ctl/common/remote_node.h"
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "actors/network/channel.h"
 #include "actors/network/middleman_connection.h"
@@ -46,6 +47,9 @@ absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
     found = greet(system, node.channel_, patience);
     if (found.server || found.why == no_handshake) break;
   }
+  if (!found.server && absl::StrContains(found.why, "secret"))
+    return absl::UnavailableError(
+        absl::StrCat(address, ": ", found.why, "; check --secret_file or TROUPE_CTL_SECRET_FILE"));
   if (!found.server)
     return absl::UnavailableError(
         absl::StrCat(address, ": no Troupe node answers there (", found.why,

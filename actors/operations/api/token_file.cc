@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
+#include <thread>
 #include <utility>
 
 #include <openssl/sha.h>
@@ -52,6 +54,11 @@ absl::StatusOr<token_lines> read_tokens(const std::string& path) {
 
 void token_file::refresh() {
   auto found = read_tokens(path_);
+  // A file that is written in place is empty or cut short for a moment, which must revoke nothing.
+  if (!hashes_.empty() && (!found.ok() || !std::ranges::includes(found->hashes, hashes_))) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    found = read_tokens(path_);
+  }
   // A flood of connections must not lock the callers out.
   if (has_been_valid_ && absl::IsResourceExhausted(found.status())) return;
   const auto error = found.ok() ? found->first_error : found.status();

@@ -347,6 +347,24 @@ class ShopTest(unittest.TestCase):
         nodes.await_until('the charge', lambda: self.payments.charges, 120)
         self.assertEqual([order for order, _ in self.payments.charges.values()], ['bob-1'])
 
+    def test_the_timer_that_erases_an_ended_run_cannot_be_cancelled(self):
+        self.start(1)
+        host, self.payments.failure_rate = self.cluster[0], 0
+        self.begin_purchase('dan')
+        self.insist('/purchase/dan-1/result')
+        host.kill()
+        self.assertEqual(ctl.run(0, 'recover', f'{host.directory}/data', '--yes')[0], ctl.DONE)
+        host.start()
+
+        def find_timer():
+            groups = json.loads(ctl.do(host, '--json', 'held'))['groups']
+            return [(name, item['id']) for name, group in groups.items() if group['is_held']
+                    for item in group['items'] if item['message']['message'].get('what') == 'erase']
+        (group, number), = nodes.await_until('the timer', find_timer, 120)
+        self.assertNotIn('erase', ctl.do(host, 'held'))
+        nodes.await_until('the refusal', lambda: 'only erases a run' in ctl.run(
+            host.raft_port, f'--group={group}', 'cancel-held', str(number))[2], 60)
+
     def test_an_import_and_a_recovery_hold_the_tasks_too(self):
         old = self.restore_first_release(1)
         self.insist('/stock/pot/restock', {'count': 2})

@@ -9,12 +9,19 @@
 #include "actors/entities/machine/batch_prefetch.h"
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/outside/entity_import.h"
+#include "actors/entities/workflows/workflow_messages.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
 namespace {
 
 // A timer or a response that waits for its retry is dropped, and a task gets an error.
+bool erases_ended_run(const shard_program& program, const addressed_message& m) {
+  if (!m.is(entity_message::kind::timer) || !program.at(m.to.type).is_workflow) return false;
+  const auto timer = codec::decode_stored<workflow_timer>(m.wrapped());
+  return timer && timer->what == workflow_timer::purpose::erase;
+}
+
 std::string cancel_held(outcome_maker& maker, uint64_t agenda_id) {
   const auto& store = maker.draft().store();
   if (!store.asked().is_held()) return result_with(uint64_t{0});
@@ -22,6 +29,10 @@ std::string cancel_held(outcome_maker& maker, uint64_t agenda_id) {
     return task_evaluation(maker).fail(agenda_id);
   const auto m = store.pending(agenda_id);
   if (!maker.draft().is_pending(agenda_id, m)) return result_with(uint64_t{0});
+  if (erases_ended_run(store.program(), m))
+    return error_result(make_error(
+        raft_errc::invalid,
+        "that timer only erases a run that has ended, which would otherwise stay for ever"));
   maker.add_outcome(
       {.entity = m.to, .event = event_end{m.is(entity_message::kind::timer), m.id, agenda_id}});
   return result_with(uint64_t{1});

@@ -48,6 +48,13 @@ std::string line_of_held(const nlohmann::json& item) {
   return absl::StrCat(line, " ", item["message"].dump(), "\n");
 }
 
+// Each ended run has such a timer, and none reaches the outside world.
+bool erases_ended_run(const nlohmann::json& item) {
+  const nlohmann::json::json_pointer purpose("/message/message/what");
+  return item["name"].get<std::string>().ends_with("/timer/troupe::wake") &&
+         item.contains(purpose) && item[purpose] == "erase";
+}
+
 // An operator must be able to compare each item with the outside world, so it lists them all.
 command_result list_held(session& s) {
   TROUPE_TRY_LET(const auto types, types_of_actor(s));
@@ -59,7 +66,8 @@ command_result list_held(session& s) {
     for (const auto& item : page.items) listed.push_back(json_of_held(item, types));
   } while (!page.items.empty());
   std::string text;
-  for (const auto& item : listed) text += line_of_held(item);
+  for (const auto& item : listed)
+    if (!erases_ended_run(item)) text += line_of_held(item);
   if (text.empty())
     text = page.is_held ? "held, and nothing waits\n" : absl::StrCat(nothing_is_held, "\n");
   return print_result(s.chosen, {{"is_held", page.is_held}, {"items", listed}}, text);

@@ -77,7 +77,7 @@ class CopiesTest(unittest.TestCase):
         first.wipe()
         first.flags = [*lone, f'--cluster=1={both[0]},2={both[1]}', '--quorum=majority(1)']
         self.assertEqual(first.launch().process.wait(timeout=60), 2, first.log())
-        self.assertIn('has other members', first.log())
+        self.assertIn('needs two voters', first.log())
 
     def test_a_founder_that_loses_its_data_and_its_join_stops_and_rejoins_as_its_log_says(self):
         first = nodes.allow_joins(nodes.member(self, 1).start())

@@ -293,7 +293,10 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
                                  .listen_host = setup.listen.host},
                                 setup.network);
   o.founds_alone = o.genesis.voters() == std::set{o.id};
-  if (o.founds_alone) TROUPE_TRY(check_alone(o.id, o.genesis));
+  if (o.founds_alone && o.genesis.nodes().size() > 1)
+    return invalid(
+        "quorum",
+        "needs two voters, since a sole voter would found a second cluster if it lost its data");
   TROUPE_TRY(check(o));
   auto joining = join_options_of(setup);  // storage and machine belong to the node afterwards
   TROUPE_TRY_LET(auto node, start_node(system, o));

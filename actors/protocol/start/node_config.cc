@@ -63,7 +63,7 @@ absl::Status check(const node_config& config) {
     return bad_setting("snapshot_after_replay", "must not be negative");
   if (const auto within = config.compaction.erase_within;
       within != duration() && within < std::chrono::seconds(1))
-    return bad_setting("erase_within", "must be 0, or at least 1s");
+    return bad_setting("erase_within", "must be 0s, or at least 1s");
   if (config.check_interval != duration() &&
       config.check_interval < config.timing.heartbeat_interval)
     return bad_setting("check_interval", "must be 0, or at least heartbeat_interval");

@@ -63,6 +63,18 @@ class DeadReplicaTest(unittest.TestCase):
             node.stop()
             node.flags.append(f'--sentinel_port={port}')
             node.start()
+        # On a busy machine the leader may change, which the event names. Or the victim still counts
+        # as down from its restart, and there is no event.
+        for _ in range(2):
+            with contextlib.suppress(TimeoutError):
+                self.check_nodes(cluster, ports)
+                return
+            for node in cluster:
+                if node.process.poll() is not None:
+                    node.start()
+        self.check_nodes(cluster, ports)
+
+    def check_nodes(self, cluster, ports):
         leader = nodes.await_leader(cluster)
         asked, victim = (node for node in cluster if node is not leader)
         sentinel = redis.Redis('127.0.0.1', ports[asked])

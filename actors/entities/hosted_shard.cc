@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/entities/leader/row_purge.h"
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/machine/shard_machine.h"
 #include "actors/entities/release_0_5/request_machine.h"
@@ -115,9 +116,9 @@ class hosted_shard final : public machine, public wrapper_hooks {
   // A snapshot or a digest may have met the failure, and neither ends the replica.
   void check_disk() const { store_->content().records->check(); }
   bool has_rows_erased_before(uint64_t entry) const {
-    const auto* sets = store_->table_of(table_of_erased_sets());
-    return sets != nullptr && sets->size() != 0 &&
-           erased_set::of_record(sets->first_key_from("")).after_entry < entry;
+    if (!has_erased_rows(*store_)) return false;
+    const auto oldest = store_->table_of(table_of_erased_sets())->first_key_from("");
+    return erased_set::of_record(oldest).after_entry < entry;
   }
   void update_account() { account_.update(*store_, current_->library().keys); }
 

@@ -3,7 +3,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/substitute.h"
 #include "actors/network/loopback.h"
-#include "actors/network/sockets.h"
 #include "actors/runtime/compat/middleman.h"
 #include "caf/actor_system.hpp"
 
@@ -31,11 +30,12 @@ absl::Status check_raft_port(caf::actor_system& system, const endpoint& at, cons
       network.kind == network_kind::middleman_tls &&
       !compat::openssl_settings_of(system.config()).certificate.empty();
   if (!network.opens_port() || caf_has_certificate || !needs_loopback(how)) return absl::OkStatus();
+  const auto is_open = resolves_beyond_loopback(at);
   // CAF resolves the name again, and might then get an address that is not loopback.
-  if (network.is_middleman() && !at.host.empty())
-    if (const auto found = own_ips_of(at).status(); !found.ok())
-      return {found.code(), absl::StrCat("cannot listen at ", at.host, ": ", found.message())};
-  return listens_beyond_loopback(at) ? refusal_of_open_port(at, network.kind) : absl::OkStatus();
+  if (!is_open.ok() && network.is_middleman())
+    return {is_open.status().code(),
+            absl::StrCat("cannot listen at ", at.host, ": ", is_open.status().message())};
+  return is_open.value_or(false) ? refusal_of_open_port(at, network.kind) : absl::OkStatus();
 }
 
 }  // namespace troupe

@@ -39,10 +39,15 @@ bool is_bound_to_loopback(int socket) {
   return ::getsockname(socket, &own, &size) == 0 && is_loopback(own);
 }
 
-bool listens_beyond_loopback(const endpoint& at) {
+absl::StatusOr<bool> resolves_beyond_loopback(const endpoint& at) {
   if (at.host.empty()) return true;  // CAF takes it for all addresses
   const auto ips = own_ips_of(at);
-  return ips.ok() && !std::ranges::all_of(*ips, [](const auto& ip) { return is_loopback(ip); });
+  if (!ips.ok()) return ips.status();
+  return !std::ranges::all_of(*ips, [](const auto& ip) { return is_loopback(ip); });
+}
+
+bool listens_beyond_loopback(const endpoint& at) {
+  return resolves_beyond_loopback(at).value_or(false);
 }
 
 }  // namespace troupe

@@ -6,6 +6,8 @@
 
 #include <string>
 
+#include "absl/status/statusor.h"
+
 namespace troupe {
 
 struct endpoint;
@@ -14,8 +16,10 @@ bool is_loopback(const sockaddr& address);
 // False for a name, even for `localhost`.
 bool is_loopback(const std::string& ip);
 bool is_bound_to_loopback(int socket);
-// Whether a port at `at` would listen on an address that is not loopback. Resolves a name, and is
-// false if that fails, since nothing can listen there.
+// Whether a port at `at` would listen on an address that is not loopback. The error is that of
+// resolving its name.
+absl::StatusOr<bool> resolves_beyond_loopback(const endpoint& at);
+// The same, but false after such an error, since nothing can listen there.
 bool listens_beyond_loopback(const endpoint& at);
 
 }  // namespace troupe

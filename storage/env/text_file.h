@@ -1,12 +1,17 @@
 // A file of lines, however an editor has saved it: a configuration, users or tokens.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 
 namespace troupe::storage {
+
+// A file that is written in place is empty or cut short for a moment, which must revoke nothing.
+// So a reader waits this long, and reads it again.
+inline constexpr std::chrono::milliseconds time_to_finish_writing(250);
 
 // Returns one byte more than `max_bytes` if the file is longer. An error does not name the path.
 // kResourceExhausted: the process lacks descriptors or memory, which says nothing about the file.

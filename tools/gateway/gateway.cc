@@ -36,8 +36,7 @@ constexpr std::string_view cannot_follow =
 constexpr std::string_view denied =
     "-DENIED this node is in protected mode, since clients need no password, and serves only "
     "clients on loopback; start it with --users or --client_tls_ca, or with --protected_mode=false "
-    "if only "
-    "trusted machines can reach it\r\n";
+    "if only trusted machines can reach it\r\n";
 
 port_kind port_of(const client& c) {
   return c.connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients;

@@ -15,13 +15,13 @@
 namespace troupe::entity_detail {
 namespace {
 
-// A timer or a response that waits for its retry is dropped, and a task gets an error.
 bool erases_ended_run(const shard_program& program, const addressed_message& m) {
   if (!m.is(entity_message::kind::timer) || !program.at(m.to.type).is_workflow) return false;
   const auto timer = codec::decode_stored<workflow_timer>(m.wrapped());
   return timer && timer->what == workflow_timer::purpose::erase;
 }
 
+// A timer or a response that waits for its retry is dropped, and a task gets an error.
 std::string cancel_held(outcome_maker& maker, uint64_t agenda_id) {
   const auto& store = maker.draft().store();
   if (!store.asked().is_held()) return result_with(uint64_t{0});

@@ -140,11 +140,11 @@ class rocksdb_database final : public record_database {
     const bool has_cursors = compactor_.use_count() > 1;
     if (has_cursors) return false;
     auto is_done = eraser_->poll();
+    if (is_done.ok()) return is_done;
     // A compaction that has run out of space is final, unlike a pass that did not begin.
     uint64_t errors = 0;
     db_->GetIntProperty(rocksdb::DB::Properties::kBackgroundErrors, &errors);
-    if (!is_done.ok() && errors != 0) return absl::InternalError(is_done.status().message());
-    return is_done;
+    return errors != 0 ? absl::InternalError(is_done.status().message()) : is_done.status();
   }
 
  private:

@@ -116,7 +116,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
     TROUPE_TRY_LET(o.storage,
                    storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
   } else {
-    TROUPE_TRY_LET(auto joined, join_hosts(system, options, place, how, *room));
+    TROUPE_TRY_LET(auto joined, join_hosts(system, options, place, how, o.founds_alone, *room));
     if (joined.has_used_raft_port) wait_for_port = std::chrono::seconds(10);
     founded_at = joined.founded_at;
     o.id = joined.id;

@@ -36,12 +36,12 @@ class newcomer {
   // `id` is 0 unless an earlier start has written one into the data directory. The host keeps it
   // only if the cluster lists that id at this address.
   newcomer(caf::actor_system& system, const member_options& options, const std::string& address,
-           const security& how, node_id id)
+           const security& how, node_id id, bool founds_alone)
       : system_(system),
         scanner_(system, options, how),
         pool_(system, how, options.network),
         founding_(address, options.management.expect_hosts),
-        founds_alone_(options.management.expect_hosts == 1),
+        founds_alone_(founds_alone),
         id_(id) {
     entry_.set_address(address);
     entry_.set_zone(options.management.zone);
@@ -162,7 +162,7 @@ class newcomer {
 
 absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_options& options,
                                        const member_place& place, const security& how,
-                                       waiting_room& room) {
+                                       bool founds_alone, waiting_room& room) {
   const auto open = [&](node_id id) {
     return storage::open_groups_on_disk({.dir = options.data_dir, .host = id});
   };
@@ -185,8 +185,9 @@ absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_o
   if (::access(options.data_dir.c_str(), W_OK) != 0)
     return absl::ErrnoToStatus(errno, "data-dir: " + options.data_dir);
   TROUPE_TRY(room.open_raft_port(system, place.listen, how, options.network));
-  TROUPE_TRY_LET(auto admitted,
-                 newcomer(system, options, place.address, how, joined.id).await_cluster(room));
+  TROUPE_TRY_LET(
+      auto admitted,
+      newcomer(system, options, place.address, how, joined.id, founds_alone).await_cluster(room));
   if (joined.storage && admitted.id != joined.id) {
     joined.storage.reset();
     record.Clear();

@@ -16,9 +16,9 @@ struct joined_host {
 };
 
 // Unless the data directory has a cluster already, waits without a limit until the host has joined
-// one or must found one.
+// one or must found one. `founds_alone` is as in node_config.
 absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_options& options,
                                        const member_place& place, const security& how,
-                                       waiting_room& room);
+                                       bool founds_alone, waiting_room& room);
 
 }  // namespace troupe

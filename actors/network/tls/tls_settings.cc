@@ -15,6 +15,7 @@
 #include "actors/network/tls/renewal_warning.h"
 #include "actors/network/tls/tls.h"
 #include "proto/trace.h"
+#include "storage/env/text_file.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -24,9 +25,6 @@ void warn_of_dates(const SSL_CTX* context, const std::string& file) {
   if (const auto why = date_fault(::SSL_CTX_get0_certificate(context)); !why.empty())
     TROUPE_EVENT(warn) << file << ": the certificate " << why << ", so peers will refuse it";
 }
-
-// A file that is written in place is empty or cut short for a moment, which must revoke nothing.
-constexpr std::chrono::milliseconds time_to_finish_writing(250);
 
 constexpr const char* server_usage = "TLS servers (its key usage must allow serverAuth)";
 constexpr const char* client_usage = "TLS clients (its key usage must allow clientAuth)";
@@ -64,7 +62,7 @@ absl::Status tls_settings::refresh() {
   if (!has_changed && old->fault.ok()) return absl::OkStatus();
   auto fresh = tls_credentials::read(files_, old.get());
   if (old && has_changed && fresh && !fresh->fault.ok()) {
-    std::this_thread::sleep_for(time_to_finish_writing);
+    std::this_thread::sleep_for(storage::time_to_finish_writing);
     stamps = this->stamps();
     fresh = tls_credentials::read(files_, old.get());
   }

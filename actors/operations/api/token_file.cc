@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <thread>
 #include <utility>
 
@@ -54,9 +53,8 @@ absl::StatusOr<token_lines> read_tokens(const std::string& path) {
 
 void token_file::refresh() {
   auto found = read_tokens(path_);
-  // A file that is written in place is empty or cut short for a moment, which must revoke nothing.
   if (!hashes_.empty() && (!found.ok() || !std::ranges::includes(found->hashes, hashes_))) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    std::this_thread::sleep_for(storage::time_to_finish_writing);
     found = read_tokens(path_);
   }
   // A flood of connections must not lock the callers out.

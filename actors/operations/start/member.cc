@@ -126,17 +126,16 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   return j;
 }
 
-absl::Status check_alone(node_id id, const core::membership& members) {
-  if (members.nodes().size() == members.nodes().count(id)) return absl::OkStatus();
-  std::vector<std::string> addresses;
-  for (const auto& [other, member] : members.nodes()) addresses.push_back(member.address);
-  return refusal_of_lone_options(addresses);
-}
-
 // The node answers when it has read its log. One that has failed reports that by itself.
 absl::Status check_alone(raft node) {
   const auto known = node.status(duration::max()).get();
-  return known.ok() ? check_alone(known.value.id, known.value.members) : absl::OkStatus();
+  if (!known.ok()) return absl::OkStatus();
+  const auto& members = known.value.members.nodes();
+  if (members.size() == members.count(known.value.id)) return absl::OkStatus();
+  std::vector<std::string> addresses;
+  addresses.reserve(members.size());
+  for (const auto& [id, member] : members) addresses.push_back(member.address);
+  return refusal_of_lone_options(addresses);
 }
 
 // Opens the log. If the directory is locked, the error gives advice: a program that starts two

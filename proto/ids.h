@@ -11,6 +11,13 @@
 #include <ostream>
 #include <string>
 
+// The check is here because every program includes this header, at least indirectly.
+#if _GLIBCXX_RELEASE < 16
+#error "Troupe needs GCC 16 or later and its libstdc++: get it from https://gcc.gnu.org/install/"
+#elif __cplusplus <= 202002L
+#error "Troupe needs C++23: compile with -std=c++23"
+#endif
+
 namespace troupe {
 
 // A number that cannot be mistaken for another kind of number.

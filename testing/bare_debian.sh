@@ -1,9 +1,12 @@
 #!/bin/bash
 # Makes a bare Debian with debootstrap, and runs both commands of the README in it, as a user with
-# sudo, on a clone of HEAD. Then it runs the other tests. It needs root and about 15 GB.
+# sudo, on a clone of HEAD. It also tries the package, and runs the other tests. It needs root and
+# about 20 GB.
 #
 # usage: testing/bare_debian.sh 12|13 [DIRECTORY [COMMAND...]]
 #
+# Debian has neither GCC 16 nor CMake 4.4, so the files and folders of TOOLCHAIN are copied into
+# the system. They must put both on the default PATH, and libstdc++ where ldconfig looks.
 # A DIRECTORY keeps the system, and the next run continues in it. A COMMAND replaces the README's.
 set -euo pipefail
 clone=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/..
@@ -24,6 +27,16 @@ make_system() {
   # The system shares the caller's network, so its packages must start no service.
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
   touch "$marker"
+}
+
+add_toolchain() {
+  cp --archive --parents "${toolchain[@]}" "$root"
+  chroot "$root" ldconfig
+}
+
+remove_toolchain() {
+  rm -rf "${toolchain[@]/#/$root}"
+  chroot "$root" ldconfig
 }
 
 copy_clone() {
@@ -59,8 +72,26 @@ serve_a_client() {
   [[ $(timeout 60 redis-cli -p 6372 get greeting) == hello ]]
 }
 
+serve_from_package() {
+  sudo apt-get install -y --no-install-recommends ./bazel-bin/tools/package/troupe.deb
+  troupe-node --data_dir="$(mktemp -d)" > >(tee ~/node.log) 2>&1 &
+  until sleep 1 && grep -q '^ready' ~/node.log; do kill -0 $!; done
+  [[ $(timeout 60 redis-cli -p 6371 set greeting hello) == OK ]]
+  troupe-ctl leader
+}
+
+# The package must run with only Debian's libraries.
+try_package() {
+  inside tools/bazel build //tools/package:deb || fail "the package cannot be built"
+  remove_toolchain
+  inside bash -ec "$(declare -f serve_from_package); serve_from_package" || fail "the package does not serve"
+  add_toolchain
+  echo "passed: the package on Debian $release"
+}
+
 run_readme() {
   inside bash -ec "$(declare -f serve_a_client); serve_a_client" || fail "the node does not serve"
+  try_package
   inside tools/bazel test --keep_going //... || fail "the usual tests do not pass"
   inside tools/bazel test --keep_going --test_tag_filters= //... || fail "the other tests do not pass"
   inside bash -c '! tools/bazel version 2>&1 | grep warning:' || fail "tools/bazel warns"
@@ -82,7 +113,9 @@ else
   trap 'rm -rf --one-file-system "$root"' EXIT
 fi
 marker=$root/etc/troupe-bare-$suite
+read -ra toolchain <<<"${TOOLCHAIN:?must list the files and folders of GCC 16 and CMake 4.4}"
 
 [[ -e $marker ]] || make_system
+add_toolchain
 copy_clone
 if (($# > 2)); then inside "${@:3}"; else run_readme; fi

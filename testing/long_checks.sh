@@ -1,11 +1,12 @@
 #!/bin/bash
 # Runs the checks that take too long for CI (tools/docs/internals/contributing.md).
 #
-# usage: testing/long_checks.sh [all] [upgrade] [asan] [tsan] [debug] [seeds] [fuzz] [gcc] [cmake]
+# usage: testing/long_checks.sh [all] [upgrade] [asan] [tsan] [debug] [seeds] [fuzz] [plain] [cmake]
 #                               [conda] [arm64] [debian] [kubernetes]
 #
 # The default is the first nine. The others download whole systems; conda needs a CAF 1.x at $CAF_ROOT,
-# debian needs sudo, and kubernetes needs root and micromamba.
+# arm64 needs aarch64-linux-gnu-g++ 16 in PATH, debian needs sudo and TOOLCHAIN (bare_debian.sh),
+# and kubernetes needs root and micromamba.
 #
 # FIRST_SEED (default: random) and SEEDS (2000) choose the seeds; FUZZ_SECONDS (300) is for each decoder.
 set -uo pipefail
@@ -67,15 +68,12 @@ check_seeds() {
 }
 
 check_fuzz() {
-  tools/bazel test //testing/fuzz:fuzz_test --test_timeout=86400 --cache_test_results=no \
+  tools/bazel test --config=fuzz --test_timeout=86400 --cache_test_results=no \
     --test_env=TROUPE_SEED="${FIRST_SEED:-$RANDOM}" --test_env=FUZZ_SECONDS="${FUZZ_SECONDS:-300}"
 }
 
-# The library as other workspaces build it: with the g++ of PATH, and without precompiled headers.
-# It is C++23 here, since all other checks prove C++20.
-check_gcc() {
-  tools/bazel build --config=gcc --cxxopt=-std=c++23 //tools/package:core //storage:on_rocksdb
-}
+# The library as other workspaces build it: with Bazel's own toolchain, and without precompiled headers.
+check_plain() { tools/bazel build --config=plain //tools/package:core //storage:on_rocksdb; }
 
 check_cmake() {
   tools/bazel test //tools/cmake:build_test --test_arg=-kfetched --test_env=PATH \
@@ -87,7 +85,8 @@ check_conda() {
   local options="-DCAF_ROOT=${CAF_ROOT:?must name a CAF 1.x} -DCMAKE_PREFIX_PATH=$prefix"
   options+=" -DCMAKE_CXX_COMPILER=x86_64-conda-linux-gnu-g++ -DCMAKE_EXE_LINKER_FLAGS=-Wl,-rpath-link,$prefix/lib"
   micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
-    cmake glog gxx_linux-64 libabseil libboost-headers libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
+    'cmake>=4.4' glog 'gxx_linux-64>=16' \
+    libabseil libboost-headers libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
     check_cmake --test_env=CAF_ROOT --test_env=PATH="$prefix/bin:/usr/bin" --test_env=CMAKE_OPTIONS="$options"
 }
 
@@ -95,7 +94,9 @@ check_arm64() {
   tools/cmake/arm64_sysroot.sh "$scratch/arm64" && ARM64_SYSROOT=$scratch/arm64 tools/bazel test --config=qemu
 }
 
-check_debian() { sudo testing/bare_debian.sh 12 && sudo testing/bare_debian.sh 13; }
+check_debian() {
+  sudo --preserve-env=TOOLCHAIN testing/bare_debian.sh 12 && sudo --preserve-env=TOOLCHAIN testing/bare_debian.sh 13
+}
 
 # The shipped manifests on a real control plane (testing/kubernetes/README.md).
 check_kubernetes() {
@@ -110,7 +111,7 @@ check_kubernetes() {
 scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
-(($# > 0)) || set -- all upgrade asan tsan debug seeds fuzz gcc cmake
+(($# > 0)) || set -- all upgrade asan tsan debug seeds fuzz plain cmake
 for name in "$@"; do
   declare -F "check_$name" >/dev/null || { echo "$0: no check is called '$name'" >&2 && exit 2; }
 done

@@ -11,7 +11,7 @@ _NODE = pathlib.Path('tools/node_dependencies').read_text(encoding='utf-8')
 _LIST = pathlib.Path('third_party/packages.txt').read_text(encoding='utf-8')
 _ALL = {line.partition('=')[0] for line in _LIST.splitlines() if line[:1] not in ('', '#')}
 _FOR_LINT = {'clang-22', 'clang-tidy-22', 'libclang-22-dev', 'llvm-22-dev'}
-_FOR_TESTS = _ALL - _FOR_LINT - {'llvm-19', 'g++-aarch64-linux-gnu', 'qemu-user'}
+_FOR_TESTS = _ALL - _FOR_LINT - {'libclang-rt-22-dev', 'qemu-user'}
 
 
 class PackagesTest(unittest.TestCase):
@@ -44,10 +44,10 @@ class PackagesTest(unittest.TestCase):
 
     def test_a_node_gets_its_libraries_and_a_client_but_nothing_of_the_tests(self):
         installed = self.installed_by('run //tools:node -- --local_cluster=3', _NODE)
-        self.assertLess({'bazel-bootstrap', 'clang-19', 'libcaf-dev', 'librocksdb-dev',
+        self.assertLess({'bazel-bootstrap', 'lld-19', 'libcaf-dev', 'librocksdb-dev',
                          'protobuf-compiler', 'nlohmann-json3-dev', 'redis-tools'}, installed)
         self.assertFalse(installed & {'prometheus', 'systemd', 'libgtest-dev', 'libzmq3-dev',
-                                      'clang-tidy', 'libclang-rt-19-dev', 'python3-redis'})
+                                      'clang-22', 'python3-redis'})
 
     def test_a_build_installs_nothing_that_only_a_run_needs(self):
         self.assertEqual(self.installed_by('run //tools:node', _NODE) -
@@ -57,19 +57,18 @@ class PackagesTest(unittest.TestCase):
     def test_tests_get_all_packages_but_those_of_manual_commands(self):
         self.assertEqual(self.installed_by('--batch test //...'), _FOR_TESTS)
         self.assertEqual(self.installed_by('run //a', 'py_test rule //a:a\n'), _FOR_TESTS)
-        self.assertIn('llvm-19', self.installed_by('run --config=coverage //a'))
+        self.assertIn('llvm-22-dev', self.installed_by('run --config=coverage //a'))
 
-    def test_tests_under_a_sanitizer_get_its_symbolizer(self):
-        for config in 'asan', 'tsan':
-            self.assertEqual(self.installed_by(f'test --config={config} //...'),
-                             _FOR_TESTS | {'llvm-19'})
+    def test_the_fuzzers_get_clang_and_its_runtime(self):
+        self.assertEqual(self.installed_by('test --config=fuzz'),
+                         _FOR_TESTS | {'clang-22', 'libclang-rt-22-dev'})
 
     def test_the_linters_are_installed_for_the_configs_that_run_them(self):
         for config in 'lint', 'ci':
             self.assertEqual(self.installed_by(f'test --config={config} //...'),
                              _FOR_TESTS | _FOR_LINT)
 
-    def test_other_commands_need_only_bazel_and_the_compilers(self):
+    def test_other_commands_need_only_bazel_and_the_linker(self):
         for command in 'clean', 'help test', '--batch help test', '--output_base test clean', '':
             installed = self.installed_by(command)
             self.assertIn('bazel-bootstrap', installed)
@@ -81,11 +80,11 @@ class PackagesTest(unittest.TestCase):
             self.assertEqual('warning: librocksdb-dev' in self.stderr_of('clean'), warns, version)
 
     def test_a_config_may_need_a_package(self):
-        for config in '--config=asan', '--config asan':
-            self.assertIn('libclang-rt-19-dev', self.installed_by(f'build {config} //a'))
-        self.assertNotIn('libclang-rt-19-dev', self.installed_by('build //a'))
-        (self.clone / '.bazelrc.user').write_text('build --config=asan\n')
-        self.assertIn('libclang-rt-19-dev', self.installed_by('build //a'))
+        for config in '--config=clang', '--config clang':
+            self.assertIn('libclang-rt-22-dev', self.installed_by(f'build {config} //a'))
+        self.assertNotIn('libclang-rt-22-dev', self.installed_by('build //a'))
+        (self.clone / '.bazelrc.user').write_text('build --config=clang\n')
+        self.assertIn('libclang-rt-22-dev', self.installed_by('build //a'))
 
     def test_the_query_has_the_startup_options_and_targets_but_no_argument_of_the_program(self):
         for command, targets in (('build --test_filter * //a -- //c -//d', "'//a' '//c'"),

@@ -156,6 +156,7 @@ PUBLIC_HEADERS = [
     "actors/runtime/compat/shared_behavior.h",
     "actors/runtime/compat/shared_messages.h",
     "actors/runtime/compat/signatures.h",
+    "actors/runtime/compat/spawn_without_arguments.h",
     "actors/runtime/compat/type_ids.h",
     "actors/runtime/compat/version.h",
     "actors/service.h",

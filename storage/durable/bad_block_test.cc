@@ -63,8 +63,9 @@ TEST_F(bad_block_test, any_bad_sector_of_the_log_or_the_vote_is_repaired_with_th
           path == path_of(3) && at < end && at + memory_sector_size > end - mark::size;
       EXPECT_EQ(log->lost().has_value(), hides_end);
       for (const auto& b : written_)
-        if (hides_end && b->first_index() > log->tail().last.index)
+        if (hides_end && b->first_index() > log->tail().last.index) {
           EXPECT_TRUE(log->append({{b}}).ok());
+        }
       EXPECT_EQ(log->read(log_index(1), MiB(1)).value().size(), written_.size());
       EXPECT_EQ(log->save_vote({leader_of(10), true}), absl::OkStatus());
       EXPECT_EQ(log->append({{batch_after(whole_, leader_of(10))}}), absl::OkStatus());

@@ -31,9 +31,9 @@ def measure(program: str) -> Any:
                        env={**os.environ, 'LLVM_PROFILE_FILE': raw})
         if not os.path.exists(raw):
             sys.exit('the tests have counted nothing: run this with --config=coverage')
-        subprocess.run(['llvm-profdata-19', 'merge', raw, '-o', merged], check=True)
+        subprocess.run(['llvm-profdata-22', 'merge', raw, '-o', merged], check=True)
         exported = subprocess.check_output(
-            ['llvm-cov-19', 'export', program, f'--instr-profile={merged}', '--skip-functions',
+            ['llvm-cov-22', 'export', program, f'--instr-profile={merged}', '--skip-functions',
              '--num-threads=1', '--ignore-filename-regex=_test.cc$'])
     return json.loads(exported)['data'][0]['files']
 

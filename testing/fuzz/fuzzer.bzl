@@ -4,9 +4,10 @@ Only the files that the fuzzer is to see into are compiled again, with its instr
 Everything else comes from the ordinary libraries.
 """
 
+load("@local_tools//:defs.bzl", "USE_GCC_LIBRARY")
 load("//tools/lint:cpp_options.bzl", "search_paths")
 
-_CLANG = "/usr/bin/clang++-19"
+_CLANG = "/usr/bin/clang++-22"
 _OPTIONS = ["-O1", "-gline-tables-only", "-fno-omit-frame-pointer", "-fno-sanitize-recover=all"]
 _SANITIZERS = "address,undefined"
 
@@ -20,7 +21,7 @@ _sources = aspect(implementation = _sources_impl)
 def _compile(ctx, file, context):
     compiled = ctx.actions.declare_file("%s.objects/%s.o" % (ctx.label.name, file.short_path))
     arguments = ctx.actions.args()
-    arguments.add_all(["-std=c++20", "-fsanitize=fuzzer-no-link," + _SANITIZERS] + _OPTIONS)
+    arguments.add_all([USE_GCC_LIBRARY, "-std=c++23", "-Wno-cpp", "-fsanitize=fuzzer-no-link," + _SANITIZERS] + _OPTIONS)
     arguments.add_all(search_paths(context))
     arguments.add_all(["-include", ctx.file._plain_abseil, "-c", file, "-o", compiled])
     ctx.actions.run(
@@ -43,7 +44,7 @@ def _link(ctx, objects, linking):
         if library.static_library or library.pic_static_library
     ]
     arguments = ctx.actions.args()
-    arguments.add_all(["-fsanitize=fuzzer," + _SANITIZERS, "--ld-path=/usr/bin/ld.lld-19"])
+    arguments.add_all([USE_GCC_LIBRARY, "-fsanitize=fuzzer," + _SANITIZERS, "--ld-path=/usr/bin/ld.lld-19"])
     arguments.add_all(objects)
 
     # Where the fuzzer has its own copy of a file, that one comes first.

@@ -76,7 +76,7 @@ class Container:
 
     def _variables(self) -> dict[str, str]:
         fields = {'metadata.name': self._name, 'metadata.namespace': self._namespace}
-        variables = {'PATH': _PATH}
+        variables = {'PATH': _PATH, 'LD_LIBRARY_PATH': '/app'}
         for each in self._main['env']:
             variables[each['name']] = (each['value'] if 'value' in each
                                        else fields[each['valueFrom']['fieldRef']['fieldPath']])

@@ -33,8 +33,8 @@ class OperationsTest(unittest.TestCase):
         logs = pathlib.Path(os.environ.get('TEST_UNDECLARED_OUTPUTS_DIR', cls.folder))
         image = cls.folder / 'image'
         image.mkdir()
-        for program in nodes.CTL, 'tools/examples/accounts':
-            shutil.copy(program, image)
+        for file in nodes.CTL, 'tools/examples/accounts', '../local_tools/lib/libstdc++.so.6':
+            shutil.copy(file, image)
         cls.plane = control_plane.ControlPlane(cls.programs, cls.folder, logs)
         cls.kubelets = kubelet.Kubelets(cls.plane, image, cls.folder, logs)
 

@@ -1,10 +1,18 @@
 # Builds the library and ctl inside a CMake project, or for installation (../docs/reference/installation.md).
-cmake_minimum_required(VERSION 3.21...4.4)
+cmake_minimum_required(VERSION 4.4)
 
 get_filename_component(root "${CMAKE_CURRENT_SOURCE_DIR}/../.." ABSOLUTE)
 file(STRINGS "${root}/actors/protocol/messages/version.h" version REGEX "version = ")
 string(REGEX MATCH "[0-9.]+" version "${version}")
 project(troupe VERSION ${version} LANGUAGES CXX)
+
+# proto/ids.h has the same check, but would repeat it for each file.
+include(CheckSourceCompiles)
+check_source_compiles(CXX "#include <cstddef>\nstatic_assert(_GLIBCXX_RELEASE >= 16);\nint main() {}" TROUPE_HAS_GCC_16)
+if(NOT TROUPE_HAS_GCC_16)
+  unset(TROUPE_HAS_GCC_16 CACHE)
+  message(FATAL_ERROR "Troupe needs GCC 16 or later and its libstdc++: get it from https://gcc.gnu.org/install/")
+endif()
 
 option(TROUPE_WITH_ROCKSDB "Offer storage/on_rocksdb.h and actors/entities_on_disk.h" OFF)
 option(TROUPE_WITH_OTLP "Export spans to an OpenTelemetry collector" OFF)
@@ -104,7 +112,9 @@ endif()
 add_library(troupe STATIC ${schema_sources})
 add_library(troupe::troupe ALIAS troupe)
 troupe_add_units(troupe ${troupe_library_units})
-target_compile_features(troupe PUBLIC cxx_std_20)
+target_compile_features(troupe PUBLIC cxx_std_23)
+# As //third_party:standard_library, which has the reason.
+target_compile_definitions(troupe PUBLIC _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
 # The second folder is for paths without `troupe/`, such as "actors/node.h".
 target_include_directories(troupe SYSTEM PUBLIC "$<BUILD_INTERFACE:${headers}>" "$<BUILD_INTERFACE:${headers}/troupe>")
 target_link_libraries(troupe PUBLIC

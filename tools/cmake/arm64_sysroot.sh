@@ -17,6 +17,8 @@ apt_for_arm64 install --download-only --no-install-recommends libabsl-dev libc6-
   libgoogle-glog-dev libprotobuf-dev libssl-dev libxxhash-dev libzstd-dev nlohmann-json3-dev \
   libboost-dev
 for package in "$root"/apt/archives/*.deb; do dpkg-deb --extract "$package" "$root"; done
+# Debian's is too old for the programs of GCC 16.
+cp --remove-destination "$(aarch64-linux-gnu-g++ -print-file-name=libstdc++.so.6)" "$root/usr/lib/aarch64-linux-gnu/"
 [[ -e $root/lib ]] || ln -s usr/lib "$root/lib"
 # An absolute link would lead out of the sysroot.
 find "$root" -lname '/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done

@@ -32,6 +32,11 @@ class ConfigureTest(unittest.TestCase):
                                   shell=True, capture_output=True, text=True, check=False)
             self.assertEqual((done.returncode, done.stderr), (0, ''))
 
+    def test_condition_variables_wait_on_the_steady_clock_in_library_and_program(self):
+        commands = compile_commands(Project(self, _SUBDIRECTORY))
+        for unit in 'bank.cc', 'unity_proto_batch_cc_cxx.cxx':
+            self.assertIn('-D_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT', commands[unit]['command'])
+
     def test_rocksdb_is_compiled_only_on_request(self):
         project = Project(self, _SUBDIRECTORY)
         self.assertNotIn('rocksdb', ' '.join(compile_commands(project)))
@@ -72,6 +77,13 @@ class ConfigureTest(unittest.TestCase):
         project.append('caf/scheduled_actor.hpp', 'class scheduled_actor {};\n')
         with self.assertRaisesRegex(AssertionError, r'a\s+release\s+of\s+1.x\s+from\s+1.0.2'):
             project.cmake('-B', 'build')
+
+    def test_an_older_gcc_is_refused_with_the_remedy(self):
+        project = Project(self, _SUBDIRECTORY)
+        project.append('old.h',
+                       '#include <version>\n#undef _GLIBCXX_RELEASE\n#define _GLIBCXX_RELEASE 15\n')
+        with self.assertRaisesRegex(AssertionError, r'(?s)needs GCC 16.*gcc.gnu.org'):
+            project.cmake('-B', 'build', f'-DCMAKE_CXX_FLAGS=-include {project.folder}/old.h')
 
     def test_all_missing_libraries_are_named_at_once(self):
         hidden = [f'-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON' for name in ('absl', 'glog')]

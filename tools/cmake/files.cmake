@@ -1205,6 +1205,7 @@ set(troupe_headers
   "actors/runtime/compat/shared_behavior.h"
   "actors/runtime/compat/shared_messages.h"
   "actors/runtime/compat/signatures.h"
+  "actors/runtime/compat/spawn_without_arguments.h"
   "actors/runtime/compat/system.h"
   "actors/runtime/compat/thread.h"
   "actors/runtime/compat/type_ids.h"

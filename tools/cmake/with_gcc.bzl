@@ -1,6 +1,6 @@
-"""with_gcc: has g++ parse the library's units, since users build them with either compiler.
+"""with_gcc: has g++ parse the library in CMake's units, and without precompiled headers.
 
-It generates no code, which would take several times as long. `--config=gcc` does.
+It generates no code, which would take several times as long.
 """
 
 load("//tools/lint:cpp_options.bzl", "is_in_library")
@@ -8,7 +8,7 @@ load(":parts.bzl", "CmakePartsInfo")
 
 # The parameter spares g++ the collection of garbage, which takes a tenth of the time.
 _PARSE = """printf '#include "%s"\\n' $2 |
-    nice g++ -fsyntax-only --param=ggc-min-heapsize=1000000 -Werror -Wshadow=compatible-local "${@:3}" - &&
+    nice "$3" -fsyntax-only --param=ggc-min-heapsize=1000000 -Werror "${@:4}" - &&
     touch "$1"
 """
 
@@ -22,8 +22,9 @@ def _impl(ctx):
         stamp = ctx.actions.declare_file("%s.parsed/%s" % (ctx.label.name, path))
         ctx.actions.run_shell(
             command = _PARSE,
-            arguments = [stamp.path, " ".join([file.path for file in unit.files])] + list(unit.options),
+            arguments = [stamp.path, " ".join([file.path for file in unit.files]), ctx.file._gcc.path] + list(unit.options),
             inputs = depset(unit.files, transitive = [unit.headers]),
+            tools = [ctx.file._gcc],
             outputs = [stamp],
             mnemonic = "WithGcc",
             progress_message = "Parsing the unit of %s with g++" % path,
@@ -32,4 +33,10 @@ def _impl(ctx):
         stamps.append(stamp)
     return [DefaultInfo(files = depset(stamps))]
 
-with_gcc = rule(implementation = _impl, attrs = {"parts": attr.label(providers = [CmakePartsInfo])})
+with_gcc = rule(
+    implementation = _impl,
+    attrs = {
+        "parts": attr.label(providers = [CmakePartsInfo]),
+        "_gcc": attr.label(default = "@local_tools//:bin/g++", allow_single_file = True),
+    },
+)

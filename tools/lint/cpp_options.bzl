@@ -20,7 +20,7 @@ def cpp_headers_and_options(attr, own, cpp):
     context = cc_common.merge_cc_infos(
         cc_infos = [dep[CcInfo] for dep in attr.deps if CcInfo in dep],
     ).compilation_context
-    options = ["-xc++", "-Wall", "-Wextra", "-Wno-missing-field-initializers"]
+    options = ["-xc++", "-Wall", "-Wextra", "-Wno-cpp", "-Wno-missing-field-initializers"]
     options += [option for option in cpp.cxxopts if option.startswith("-std=")]
     options += [option for option in getattr(attr, "copts", []) if option[:2] in ("-D", "-U")]
     options += ["-D" + define for define in context.defines.to_list()]

@@ -10,6 +10,7 @@ from unittest import mock
 from tools.lint import new_file
 
 TOOLS = [os.path.abspath(f'tools/lint/{name}') for name in ('clang_tidy.yaml', 'own_code_only.so')]
+OPTIONS = ['-xc++', '-std=c++23', os.environ['USE_GCC_LIBRARY']]
 PRECOMPILED = [f'tools/lint/{name}_headers.pch' for name in ('base', 'test')]
 MOVED_TWICE = '''
 namespace std {
@@ -33,7 +34,7 @@ class NewFileTest(unittest.TestCase):
         with open(path, 'w', encoding='utf-8') as file:
             file.write(text)
         new = [path, f'{self.folder}/a.h']
-        return new_file.clang_tidy(path, new, *TOOLS, ['-xc++', '-std=c++20'], PRECOMPILED)[0]
+        return new_file.clang_tidy(path, new, *TOOLS, OPTIONS, PRECOMPILED)[0]
 
     def test_cpp_is_held_to_clang_tidy(self):
         self.assertIn('bugprone-use-after-move', self.found('a.cc', MOVED_TWICE))
@@ -51,7 +52,7 @@ class NewFileTest(unittest.TestCase):
         os.mkdir(f'{self.folder}/b')
         self.found('b/b.cc', '#include "a.h"\n')
         with contextlib.chdir(self.folder):
-            found, _ = new_file.clang_tidy('b/b.cc', ['a.h'], *TOOLS, ['-std=c++20', '-iquote.'])
+            found, _ = new_file.clang_tidy('b/b.cc', ['a.h'], *TOOLS, [*OPTIONS, '-iquote.'])
         self.assertIn('bugprone-use-after-move', found)
 
     def test_files_that_are_compiled_as_one_are_told_apart(self):
@@ -59,7 +60,7 @@ class NewFileTest(unittest.TestCase):
         with open(path, 'w', encoding='utf-8') as file:
             file.write('#line 1 "older.cc"\nstruct a { a(int); };\n'
                        '#line 1 "new.cc"\n\nstruct b { b(int); };\n')
-        found, _ = new_file.clang_tidy(path, ['new.cc'], *TOOLS, ['-xc++', '-std=c++20'])
+        found, _ = new_file.clang_tidy(path, ['new.cc'], *TOOLS, OPTIONS)
         self.assertIn('new.cc:2:', found)
         self.assertNotIn('older.cc', found)
 
@@ -84,7 +85,7 @@ class NewFileTest(unittest.TestCase):
 
     def test_the_plugin_is_held_to_clang_tidy_although_no_cc_rule_builds_it(self):
         path = 'tools/lint/own_code_only.cc'
-        options = ['-std=c++20', '-isystem/usr/lib/llvm-22/include']
+        options = [*OPTIONS, '-isystem/usr/lib/llvm-22/include']
         self.assertEqual(new_file.clang_tidy(path, [path], *TOOLS, options)[0], '')
 
     def test_clang_tidy_must_see_every_header(self):

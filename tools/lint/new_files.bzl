@@ -8,6 +8,7 @@ The output group `lint` has all these checks. `changed_lint` has those of the fi
 `--define=changed_files=` lists (changed_files.py).
 """
 
+load("@local_tools//:defs.bzl", "USE_GCC_LIBRARY")
 load("//tools:as_one.bzl", "PartsInfo")
 load(":cpp_options.bzl", "cpp_headers_and_options", "is_in_library")
 load(":lone_headers.bzl", "LONE_HEADERS")
@@ -50,7 +51,7 @@ def _new_files_impl(_target, ctx):
         arguments.add_all([ctx.file._clang_tidy, ctx.file._plugin])
         arguments.add_joined(headers, join_with = ",", omit_if_empty = False)
         arguments.add_joined(precompiled, join_with = ",")
-        arguments.add_all(options)
+        arguments.add_all(options + [USE_GCC_LIBRARY])
         ctx.actions.run(
             executable = ctx.executable._new_file,
             arguments = [arguments],

@@ -12,9 +12,11 @@ from pathlib import Path
 from tools.lint.source_tree import ROOT, read, source_files
 
 # Only manual targets use these. packages.txt or their READMEs say what to install.
-_MANUAL = {'bin/go', 'bin/h2load', 'bin/java', 'bin/llvm-cov-19', 'bin/llvm-profdata-19', 'bin/npm',
+_MANUAL = {'bin/go', 'bin/h2load', 'bin/java', 'bin/llvm-cov-22', 'bin/llvm-profdata-22', 'bin/npm',
            'bin/clang++-22', 'bin/clang-tidy-22', 'bin/node', 'bin/wrk',
            'dist-packages/celery', 'dist-packages/django', 'dist-packages/limits'}
+# These are required, but are no packages (third_party/README.md).
+_LOCAL_TOOLS = {'bin/cmake', 'bin/g++'}
 # These only look like programs of Debian.
 _NO_PACKAGE = {'bin/accounts', 'bin/inf', 'bin/redis-server', 'bin/troupe-node'}
 _OWN = ('actors', 'proto', 'storage', 'testing', 'tools', 'troupe')
@@ -73,7 +75,8 @@ def used_by(path, text):
             for_caf_1 = name.startswith('caf/') and 'TROUPE_CAF_1' in text
             for_lint = name.startswith('clang/')  # its package is `manual`
             is_optional = f'#if __has_include(<{name}>)' in text
-            if not (is_own or for_caf_1 or for_lint or is_optional):
+            is_standard = re.fullmatch('[a-z_]+|cxxabi.h', name)
+            if not (is_own or for_caf_1 or for_lint or is_optional or is_standard):
                 yield name
     elif path.endswith(('.bazel', '.bzl')):
         yield from (f'lib{name}' for name in re.findall(r'"-l([\w.+-]+)"', text))
@@ -97,7 +100,7 @@ class PackagesTest(unittest.TestCase):
         cls.used = {name: path for path in source_files() for name in used_by(path, read(path))}
 
     def lacking(self, listed):
-        offered = offered_by(listed) | _MANUAL | _NO_PACKAGE
+        offered = offered_by(listed) | _LOCAL_TOOLS | _MANUAL | _NO_PACKAGE
         return {name: path for name, path in self.used.items() if name not in offered}
 
     def test_all_that_the_tree_uses_comes_from_a_listed_package(self):

@@ -1,8 +1,9 @@
 """tidy_headers: precompiles headers for clang-tidy.
 
-clang-tidy cannot read those of //third_party/precompiled, which are of another version of clang.
+clang-tidy cannot read those of //third_party/precompiled, which are those of g++.
 """
 
+load("@local_tools//:defs.bzl", "USE_GCC_LIBRARY")
 load(":cpp_options.bzl", "cpp_headers_and_options")
 
 _BASE = [
@@ -48,7 +49,7 @@ def _impl(ctx):
     ctx.actions.run_shell(
         # The result has the paths of the headers, which must hold in every sandbox.
         command = 'PWD=/proc/self/cwd nice clang++-22 "$@"',
-        arguments = options + ["-xc++-header", "/dev/null", "-fpch-instantiate-templates"] +
+        arguments = options + [USE_GCC_LIBRARY, "-xc++-header", "/dev/null", "-fpch-instantiate-templates"] +
                     ["-Xclang", "-fno-pch-timestamp", "-o", output.path, "-MD", "-MF", files.path] +
                     [word for header in ctx.attr.headers for word in ("-include", header)],
         inputs = headers,

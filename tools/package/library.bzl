@@ -18,6 +18,7 @@ def _impl(ctx):
 
     args = ctx.actions.args()
     args.add(tree.path)
+    args.add("--cmake", ctx.file._cmake)
     args.add("--template", ctx.file._template)
     args.add("--script", ctx.file._script)
     args.add_all("--archives", archives)
@@ -27,11 +28,12 @@ def _impl(ctx):
     args.add_all(flags, uniquify = True, format_each = "--link=%s")
 
     # The headers must mean the same in a program as in the library.
+    args.add_all(info.compilation_context.defines, format_each = "--define=%s")
     args.add_all([o[2:] for o in ctx.fragments.cpp.copts if o.startswith("-DTROUPE_")], format_each = "--define=%s")
     ctx.actions.run(
         executable = ctx.executable._make_library,
         arguments = [args],
-        inputs = archives + headers + [ctx.file._template, ctx.file._script],
+        inputs = archives + headers + [ctx.file._cmake, ctx.file._template, ctx.file._script],
         outputs = [tree],
         use_default_shell_env = True,
         mnemonic = "Library",
@@ -43,6 +45,7 @@ installed_library = rule(
     implementation = _impl,
     attrs = {
         "deps": attr.label_list(providers = [CcInfo]),
+        "_cmake": attr.label(default = "@local_tools//:bin/cmake", allow_single_file = True),
         "_template": attr.label(default = "//tools/package:troupe-config.cmake.in", allow_single_file = True),
         "_script": attr.label(default = "//tools/package:write_package_files.cmake", allow_single_file = True),
         "_make_library": attr.label(default = "//tools/package:make_library", executable = True, cfg = "host"),

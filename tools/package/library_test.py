@@ -81,9 +81,13 @@ class LibraryTest(unittest.TestCase):
             self.run_here('g++', 'sum.o', *self.pkg_config(name), '-o', 'sum')
             self.assert_sum_runs_without_rocksdb()
 
-    def test_a_program_may_be_cpp23(self):
-        self.run_here('g++', 'sum.cc', *self.pkg_config('troupe'), '-std=c++23', '-o', 'sum')
-        self.assert_sum_runs_without_rocksdb()
+    def test_an_older_standard_or_gcc_is_refused_with_the_remedy(self):
+        (self.folder / 'old.h').write_text(
+            '#include <version>\n#undef _GLIBCXX_RELEASE\n#define _GLIBCXX_RELEASE 15\n')
+        for option, remedy in ('-std=c++20', '-std=c..23'), ('-includeold.h', 'gcc.gnu.org'):
+            run = subprocess.run(['g++', '-E', 'sum.cc', *self.pkg_config('troupe'), option],
+                                 cwd=self.folder, capture_output=True, text=True, check=False)
+            self.assertRegex(run.stderr, f'error: .*Troupe needs .*{remedy}')
 
     def test_a_shared_object_links_it_beside_files_with_the_same_names(self):
         for name, text in _PLUGIN.items():
@@ -121,7 +125,7 @@ class LibraryTest(unittest.TestCase):
                 ('', '0.1...0.4', False), ('', '99', False), ('', 'COMPONENTS nonsense', False),
                 ('set(CAF_VERSION 99.0.0)', '', False)):
             (self.folder / 'CMakeLists.txt').write_text(
-                f'cmake_minimum_required(VERSION 3.25)\nproject(host CXX)\n{before}\n'
+                f'cmake_minimum_required(VERSION 4.4)\nproject(host CXX)\n{before}\n'
                 f'find_package(troupe {wanted} QUIET)\n'
                 'if(troupe_FOUND OR TARGET troupe::troupe)\nmessage(STATUS "has Troupe")\nendif()')
             said = self.run_here('cmake', '.', f'-DCMAKE_PREFIX_PATH={self.installed}')
@@ -136,7 +140,7 @@ class LibraryTest(unittest.TestCase):
             'add_library(CAF::io INTERFACE IMPORTED)\nendif()')
         for first, second in ('CAF', 'troupe'), ('troupe', 'CAF'):
             (self.folder / 'CMakeLists.txt').write_text(
-                'cmake_minimum_required(VERSION 3.25)\nproject(host CXX)\n'
+                'cmake_minimum_required(VERSION 4.4)\nproject(host CXX)\n'
                 f'find_package({first} REQUIRED)\nfind_package({second} REQUIRED)\n')
             run = subprocess.run(
                 ['cmake', '.', f'-DCMAKE_PREFIX_PATH={self.installed}', f'-DCAF_DIR={other}'],

@@ -4,5 +4,6 @@ import os
 
 
 def prefer() -> None:
-    """Bazel's PATH has Debian's tools first. A user's shell prefers newer ones in /usr/local."""
-    os.environ['PATH'] = f'/usr/local/bin:{os.environ["PATH"]}'
+    """Puts those of @local_tools first. A test's PATH has only Debian's, which are too old."""
+    os.environ['PATH'] = f'{os.environ["TEST_SRCDIR"]}/local_tools/bin:{os.environ["PATH"]}'
+    os.environ['CXX'] = 'g++'

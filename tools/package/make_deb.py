@@ -12,6 +12,8 @@ import sys
 import tempfile
 import time
 
+_BINARIES = ('usr/bin/', 'usr/lib/troupe/')
+
 
 def output_of(*command: str) -> str:
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout
@@ -60,8 +62,9 @@ def install(root: str, path: str, source: str) -> None:
             compress(page.read(), target + '.gz')
     else:
         shutil.copyfile(source, target)
-    if path.startswith('usr/bin/'):
+    if path.startswith(_BINARIES):
         subprocess.run(['strip', '--strip-unneeded', target], check=True)
+    if path.startswith('usr/bin/'):
         os.chmod(target, 0o755)
 
 
@@ -82,7 +85,7 @@ def write_changelog(root: str, control: str, version: str, when: int) -> None:
 def write_control(root: str, control: str, version: str) -> None:
     """Writes what dpkg wants to know of the files below `root`."""
     files = installed_files(root)
-    programs = [f'{root}/{path}' for path in files if path.startswith('usr/bin/')]
+    programs = [f'{root}/{path}' for path in files if path.startswith(_BINARIES)]
     architecture = output_of('dpkg', '--print-architecture').strip()
     if programs:
         libraries = ', '.join(libraries_of(programs, architecture))

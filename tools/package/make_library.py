@@ -7,6 +7,7 @@ import re
 import shutil
 import struct
 import subprocess
+import sysconfig
 
 # It finds the files from where it is itself, so the tree may be anywhere. The second include path
 # is for the form "actors/node.h". As a system path it comes after the program's own.
@@ -16,7 +17,7 @@ prefix=${{pcfiledir}}/../../..
 Name: {name}
 Description: Raft on the C++ Actor Framework
 Version: {version}
-Cflags: -std=c++20 -I${{prefix}}/include -isystem ${{prefix}}/include/troupe {cflags}
+Cflags: -std=c++23 -I${{prefix}}/include -isystem ${{prefix}}/include/troupe {cflags}
 Libs: -L${{pcfiledir}}/.. -ltroupe {libs}
 """
 # pkg-config forces it on a program, which may find the headers of a clone before the installed.
@@ -75,13 +76,14 @@ def describe(said: argparse.Namespace, lib: str, version: str, caf_config: str |
     facts |= {'template': os.path.abspath(said.template), 'tree': os.path.abspath(said.tree),
               'libdir': os.path.relpath(lib, said.tree),
               'CMAKE_SIZEOF_VOID_P': str(struct.calcsize('P'))}
-    subprocess.run(['cmake', *(f'-D{name}={value}' for name, value in facts.items()),
+    subprocess.run([said.cmake, *(f'-D{name}={value}' for name, value in facts.items()),
                     '-P', said.script], check=True)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument('tree')
+    parser.add_argument('--cmake', help='the program')
     parser.add_argument('--template', help='the template of troupe-config.cmake')
     parser.add_argument('--script', help='write_package_files.cmake')
     parser.add_argument('--archives', nargs='+')
@@ -90,7 +92,7 @@ def main() -> None:
     parser.add_argument('--define', action='append', default=[])
     said = parser.parse_args()
     # Where Debian has the libraries of this architecture.
-    architecture = subprocess.check_output(['gcc', '-print-multiarch'], text=True).strip()
+    architecture = sysconfig.get_config_var('MULTIARCH')
     lib = f'{said.tree}/lib/{architecture}'
     join(said.archives, f'{lib}/libtroupe.a')
     caf_config = None

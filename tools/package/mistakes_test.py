@@ -10,6 +10,7 @@ import unittest
 
 from tools.package import local_tools
 
+_CLANG = f'clang++-22 {os.environ["USE_GCC_LIBRARY"]}'
 _FOLDER = 'tools/package/mistakes/'
 _MAX_LINES_PER_ERROR = 50
 
@@ -50,7 +51,7 @@ class MistakesTest(unittest.TestCase):
         # g++ names the types some lines before the error.
         for compiler, error in (
                 ('g++', r'(?:In instantiation of (?s:.*?))? error: .*'),
-                ('clang++-19 -ferror-limit=0', r' error: .*')):
+                (f'{_CLANG} -ferror-limit=0', r' error: .*')):
             with self.subTest(compiler):
                 said = _run(*compiler.split(), '-fsyntax-only', '-w', _FOLDER + file,
                             *_flags('--cflags')).stderr
@@ -81,7 +82,7 @@ class MistakesTest(unittest.TestCase):
         source = _FOLDER + 'compiled.cc'
         program = self.enterContext(tempfile.TemporaryDirectory()) + '/compiled'
         self.assert_compiles_silently('g++', '-fsyntax-only', source, *_flags('--cflags'))
-        self.assert_compiles_silently('clang++-19', source, '-o', program,
+        self.assert_compiles_silently(*_CLANG.split(), source, '-o', program,
                                       *_flags('--cflags', '--libs'))
         self.assert_says_exactly(re.findall('.+', _run(program).stdout),
                                  _expected('compiled.cc', 'at the start'))

@@ -113,6 +113,11 @@ class PackageTest(unittest.TestCase):
             said = subprocess.check_output(command, text=True)
             self.assertEqual(said, f'troupe {number} (commit {commit})\n')
 
+    def test_both_programs_load_the_libstdcxx_of_the_package(self):
+        for program in 'troupe-node', 'troupe-ctl':
+            loaded = subprocess.check_output(['ldd', f'{self.root}/usr/bin/{program}'], text=True)
+            self.assertIn(f'libstdc++.so.6 => {self.root}/usr/bin/../lib/troupe/', loaded)
+
     def test_every_file_has_its_checksum(self):
         subprocess.run(['md5sum', '--check', '--quiet', 'DEBIAN/md5sums'], cwd=self.root,
                        check=True)

@@ -321,7 +321,8 @@ TEST_F(changed_function_test, the_check_finds_each_step_that_would_be_repeated_o
   }
   script::function = [](flow& w, int64_t n) {
     if (!w.is_next("pay")) w.sleep("inserted", 1s);
-    return original(w, n) + std::to_string(w.run("appended", pay{1}).get());
+    const auto result = original(w, n);
+    return result + std::to_string(w.run("appended", pay{1}).get());
   };
   EXPECT_EQ(review().refusals.size(), 0U);
 }

@@ -41,8 +41,9 @@ std::string encoded_chain(int depth) {
 }
 
 core::membership with(std::vector<core::quorum> configs) {
-  return {std::move(configs),
-          {{node_id(1), "a:1"}, {node_id(2), "b:2"}, {node_id(9), "learner:9"}}};
+  const std::map<node_id, std::string> addresses{
+      {node_id(1), "a:1"}, {node_id(2), "b:2"}, {node_id(9), "learner:9"}};
+  return {std::move(configs), addresses};
 }
 
 void expect_round_trip(const core::membership& m) {

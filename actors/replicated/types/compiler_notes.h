@@ -1,5 +1,5 @@
 // Lets a template take notes while it is compiled, which another reads later in the same file.
-// C++20 has no other way to learn what a function's body calls, or which overloads a name has.
+// C++23 has no other way to learn what a function's body calls, or which overloads a name has.
 //
 // The notes depend on the order of instantiation, so they must decide nothing but diagnostics.
 #pragma once
@@ -13,8 +13,6 @@ namespace troupe::compiler_notes {
 #pragma GCC diagnostic push
 #ifndef __clang__
 #pragma GCC diagnostic ignored "-Wnon-template-friend"
-#endif
-#if __GNUC__ >= 16
 #pragma GCC diagnostic ignored "-Wsfinae-incomplete"
 #endif
 #pragma GCC diagnostic ignored "-Wunused-function"

@@ -17,7 +17,7 @@ namespace troupe::codec {
 
 using enumerators = std::map<int64_t, std::string>;  // empty: they are not known
 
-// C++20 has no reflection, but GCC and Clang put the enumerator's name into this text.
+// C++23 has no reflection, but GCC and Clang put the enumerator's name into this text.
 template <auto Value>
 const char* text_with_enumerator() {
   return __PRETTY_FUNCTION__;

@@ -3,6 +3,7 @@
 
 #include <caf/typed_actor.hpp>
 
+#include "spawn_without_arguments.h"
 #include "version.h"
 
 #if TROUPE_CAF_1

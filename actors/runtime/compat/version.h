@@ -1,6 +1,9 @@
 // Which CAF this build uses. Only this folder may ask.
 #pragma once
 
+// CAF 0.17 uses its types, but does not include it.
+#include <cstdint>
+
 #include <caf/config.hpp>
 
 // Not by CAF_VERSION, which lacks the major version in 1.0 and 1.1.

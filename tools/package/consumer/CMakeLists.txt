@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25...4.4)
+cmake_minimum_required(VERSION 4.4)
 project(sum CXX)
 find_package(troupe 0.5 REQUIRED)
 add_executable(sum sum.cc)

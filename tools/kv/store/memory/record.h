@@ -86,7 +86,6 @@ class record {
     const size_t step = std::max(least_step, std::bit_floor(bytes + 7) / 16);
     return ((bytes + 7) | (step - 1)) - 7;
   }
-  // std::ranges::copy of g++ 12 would copy byte by byte.
   static char* put(std::string_view bytes, char* at) { return at + bytes.copy(at, bytes.size()); }
   static size_t key_offset(bool has_time) {
     return sizeof(record) + (has_time ? sizeof(log_time) : 0);

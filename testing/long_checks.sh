@@ -54,7 +54,7 @@ check_debug() { run_tests --compilation_mode=dbg --copt=-g1 -- //...; }
 # The tests of the library's threads, and of the node's.
 check_tsan() {
   run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \
-    //storage/groups:groups_test //testing/host/... //testing/process/... //tools/node/...
+    //storage/groups:groups_test //testing/host/... //testing/process/... //tools/node:all
 }
 
 check_seeds() {

@@ -2,12 +2,12 @@
 #include <string>
 
 #include "testing/fuzz/fuzz.h"
-#include "tools/kv/engine/call.h"
-#include "tools/kv/rdb/output.h"
-#include "tools/kv/rdb/read_file.h"
-#include "tools/kv/rdb/read_value.h"
-#include "tools/kv/store/memory/memory_pages.h"
-#include "tools/kv/store/memory/table.h"
+#include "tools/node/kv/engine/call.h"
+#include "tools/node/kv/rdb/output.h"
+#include "tools/node/kv/rdb/read_file.h"
+#include "tools/node/kv/rdb/read_value.h"
+#include "tools/node/kv/store/memory/memory_pages.h"
+#include "tools/node/kv/store/memory/table.h"
 
 namespace troupe::fuzz {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 
 #include "testing/fuzz/fuzz.h"
-#include "tools/gateway/connection/connection.h"
-#include "tools/kv/format/entry.h"
+#include "tools/node/gateway/connection/connection.h"
+#include "tools/node/kv/format/entry.h"
 
 namespace troupe::fuzz {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "actors/core/quorum_text.h"
 #include "testing/fuzz/fuzz.h"
-#include "tools/gateway/access/users.h"
+#include "tools/node/gateway/access/users.h"
 
 namespace troupe::fuzz {
 namespace {

@@ -1,7 +1,7 @@
 #include "testing/redis/gateways.h"
 
-#include "tools/gateway/gateway.h"
-#include "tools/kv/engine/context.h"
+#include "tools/node/gateway/gateway.h"
+#include "tools/node/kv/engine/context.h"
 
 namespace troupe::sim {
 namespace {

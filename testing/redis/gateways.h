@@ -6,9 +6,9 @@
 
 #include "testing/redis/connections.h"
 #include "testing/simulator/cluster/cluster.h"
-#include "tools/kv/engine/invitations.h"
-#include "tools/kv/engine/message_feed.h"
-#include "tools/kv/engine/quotas.h"
+#include "tools/node/kv/engine/invitations.h"
+#include "tools/node/kv/engine/message_feed.h"
+#include "tools/node/kv/engine/quotas.h"
 
 namespace troupe::sim {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "tools/kv/format/entry.h"
-#include "tools/resp/writer.h"
+#include "tools/node/kv/format/entry.h"
+#include "tools/node/resp/writer.h"
 
 namespace troupe::sim {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/kv/engine/lines.h"
+#include "tools/node/kv/engine/lines.h"
 
 namespace troupe::sim {
 

@@ -5,7 +5,7 @@
 #include <xxhash.h>
 
 #include "testing/redis/reply.h"
-#include "tools/kv/format/entry.h"
+#include "tools/node/kv/format/entry.h"
 
 namespace troupe::sim {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "testing/redis/turns.h"
-#include "tools/kv/machine.h"
+#include "tools/node/kv/machine.h"
 
 namespace troupe::sim {
 

@@ -12,7 +12,7 @@
 #include "testing/redis/twin.h"
 #include "testing/redis/variety.h"
 #include "testing/simulator/cluster/scenario.h"
-#include "tools/gateway/lua_runner.h"
+#include "tools/node/gateway/lua_runner.h"
 
 namespace troupe::sim {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "testing/redis/redis_client.h"
 #include "testing/scenes/stage.h"
-#include "tools/kv/machine.h"
+#include "tools/node/kv/machine.h"
 
 namespace troupe::sim {
 namespace {

@@ -619,9 +619,9 @@ set(troupe_ctl_units
   "tools/flags/network_flag.cc"
   "tools/flags/printable.cc"
   "tools/flags/tls_flags.cc"
-  "tools/kv/format/entry.cc"
-  "tools/resp/writer.cc
-    tools/resp/reply_form.cc"
+  "tools/node/kv/format/entry.cc"
+  "tools/node/resp/writer.cc
+    tools/node/resp/reply_form.cc"
 )
 set(troupe_headers
   "actors/command_format.h"

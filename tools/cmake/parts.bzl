@@ -16,7 +16,7 @@ _FilesInfo = provider("The files of a target and its dependencies.", fields = {
 })
 
 # without_rdb.cc takes their place.
-_LEFT_OUT = ["//tools/kv:rdb", "//tools/kv:rdb_export"]
+_LEFT_OUT = ["//tools/node/kv:rdb", "//tools/node/kv:rdb_export"]
 
 def _files_impl(target, ctx):
     if str(target.label) in _LEFT_OUT:

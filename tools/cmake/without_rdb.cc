@@ -1,7 +1,7 @@
 // The ctl that CMake builds refuses `import` and `export`. They are for the Redis node, and would
 // need its whole state machine, with RocksDB, MPFR and LZF.
-#include "tools/kv/rdb/export.h"
-#include "tools/kv/rdb/read_file.h"
+#include "tools/node/kv/rdb/export.h"
+#include "tools/node/kv/rdb/read_file.h"
 
 namespace troupe::kv {
 namespace {

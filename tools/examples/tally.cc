@@ -21,7 +21,7 @@ using counts = std::map<std::string, uint64_t>;
 
 // The snapshot is lines of "count line". It copies the counts, since there are few. A machine with
 // a large state gives it piece by piece while `apply` goes on, as
-// tools/kv/store/memory/table_view.h does.
+// tools/node/kv/store/memory/table_view.h does.
 class tally_snapshot final : public snapshot_source {
  public:
   explicit tally_snapshot(const counts& all) : all_(all) {}

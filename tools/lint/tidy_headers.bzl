@@ -33,7 +33,7 @@ PRECOMPILED = {
     "actor_headers": (_ACTORS, []),
     "actor_test_headers": (_ACTORS + ["gtest/gtest.h"], []),
     "base_headers": (_BASE, []),
-    "command_headers": (["tools/kv/engine/call.h"], ["//tools/kv:call"]),
+    "command_headers": (["tools/node/kv/engine/call.h"], ["//tools/node/kv:call"]),
     "message_headers": (["actors/protocol/messages/messages.h"], ["//actors/protocol/messages"]),
     "node_headers": (["actors/node.h"], ["//actors:node"]),
     "node_test_headers": (["actors/node.h", "gtest/gtest.h"], ["//actors:node"]),

@@ -11,7 +11,7 @@
 #include "actors/network/encryption.h"
 #include "actors/operations/options/option_table.h"
 #include "tools/flags/network_flag.h"
-#include "tools/gateway/users_file.h"
+#include "tools/node/gateway/users_file.h"
 
 namespace troupe::tools {
 

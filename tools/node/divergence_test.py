@@ -28,7 +28,8 @@ class DivergenceTest(unittest.TestCase):
 
     def tamper(self, node, value):
         node.stop()
-        subprocess.run(['tools/kv/tamper', node.data_dir(), 'k', value], check=True, timeout=60)
+        subprocess.run(['tools/node/kv/tamper', node.data_dir(), 'k', value], check=True,
+                       timeout=60)
 
     def check(self):
         def conclusive():

@@ -8,7 +8,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "storage/env/posix_env.h"
 #include "storage/try.h"
-#include "tools/kv/rdb/export.h"
+#include "tools/node/kv/rdb/export.h"
 #include "tools/node/machines.h"
 
 namespace troupe::tools {

@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/raft.h"
-#include "tools/kv/engine/quotas.h"
+#include "tools/node/kv/engine/quotas.h"
 
 namespace troupe::tools {
 

@@ -9,7 +9,7 @@
 #include "proto/trace.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/values.h"
-#include "tools/kv/engine/context.h"
+#include "tools/node/kv/engine/context.h"
 
 ABSL_FLAG(std::optional<troupe::tools::byte_size>, maxmemory, std::nullopt,
           "limit on the size of the data; above it, writes that add data get OOM; 0: no limit; if "

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "actors/raft.h"
 #include "storage/env/process_memory.h"
-#include "tools/kv/engine/quotas.h"
+#include "tools/node/kv/engine/quotas.h"
 
 namespace troupe::tools {
 

@@ -6,9 +6,9 @@
 
 #include "actors/replicated/sessions/deduplicator.h"
 #include "proto/trace.h"
-#include "tools/kv/machine.h"
-#include "tools/kv/rocksdb_machine.h"
-#include "tools/kv/snapshot/snapshot.h"
+#include "tools/node/kv/machine.h"
+#include "tools/node/kv/rocksdb_machine.h"
+#include "tools/node/kv/snapshot/snapshot.h"
 
 namespace troupe::tools {
 

@@ -8,8 +8,8 @@
 #include "actors/machine.h"
 #include "storage/log_storage.h"
 #include "storage/snapshots/snapshot_store.h"
-#include "tools/kv/engine/invitations.h"
-#include "tools/kv/engine/services.h"
+#include "tools/node/kv/engine/invitations.h"
+#include "tools/node/kv/engine/services.h"
 #include "tools/node/options.h"
 
 namespace troupe::tools {

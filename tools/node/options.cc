@@ -11,8 +11,8 @@
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/path.h"
-#include "tools/gateway/lua_runner.h"
-#include "tools/kv/engine/notifications.h"
+#include "tools/node/gateway/lua_runner.h"
+#include "tools/node/kv/engine/notifications.h"
 #include "tools/node/limits.h"
 #include "tools/node/this_host.h"
 

@@ -11,8 +11,8 @@
 #include "actors/node_config.h"
 #include "proto/trace.h"
 #include "tools/flags/flags.h"
-#include "tools/kv/engine/quotas.h"
 #include "tools/node/access_flags.h"
+#include "tools/node/kv/engine/quotas.h"
 
 namespace troupe::tools {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/prometheus/exposition.h"
-#include "tools/gateway/traffic.h"
+#include "tools/node/gateway/traffic.h"
 
 namespace troupe::tools {
 

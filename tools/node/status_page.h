@@ -7,7 +7,7 @@
 
 #include "absl/status/status.h"
 #include "actors/raft.h"
-#include "tools/gateway/traffic.h"
+#include "tools/node/gateway/traffic.h"
 #include "tools/node/options.h"
 
 namespace troupe::tools {

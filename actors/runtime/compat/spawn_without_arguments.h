@@ -1,5 +1,5 @@
-// Repairs CAF 0.17's `spawn` of a function without arguments. CAF dereferences a null pointer to the
-// empty tuple of arguments, which aborts under libstdc++'s assertions: g++ has them on at -O0.
+// Repairs CAF 0.17's `spawn` of a function without arguments. CAF dereferences a null pointer to
+// the empty tuple of arguments, which aborts under libstdc++'s assertions: g++ has them on at -O0.
 #pragma once
 
 #include "version.h"
@@ -40,7 +40,7 @@ class init_fun_factory_helper<Base, F, std::shared_ptr<std::tuple<>>, ReturnsBeh
     }
   }
 
-  // These are CAF's own members, since the linker may take its code from a file without this header.
+  // CAF's own members, since the linker may take its code from a file without this header.
   F fun_;
   std::shared_ptr<std::tuple<>> args_;
 };

@@ -16,7 +16,7 @@
 #include "storage/try.h"
 #include "tools/ctl/backup/backup_source.h"
 #include "tools/ctl/common/progress.h"
-#include "tools/kv/rdb/export.h"
+#include "tools/node/kv/rdb/export.h"
 
 namespace troupe::tools {
 namespace {

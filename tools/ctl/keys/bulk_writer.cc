@@ -8,7 +8,7 @@
 #include "actors/replicated/sessions/retry_queue.h"
 #include "storage/try.h"
 #include "tools/ctl/report/report.h"
-#include "tools/kv/format/entry.h"
+#include "tools/node/kv/format/entry.h"
 
 namespace troupe::tools {
 namespace {

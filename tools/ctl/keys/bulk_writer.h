@@ -1,5 +1,6 @@
 // Writes many commands to the cluster, in order and each once, also when leaders change or the
-// node that ctl asked is lost. A batch is a transaction in a session (tools/kv/format/entry.h).
+// node that ctl asked is lost. A batch is a transaction in a session
+// (tools/node/kv/format/entry.h).
 #pragma once
 
 #include <cstdint>

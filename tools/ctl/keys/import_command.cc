@@ -18,8 +18,8 @@
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/progress.h"
 #include "tools/ctl/keys/bulk_writer.h"
-#include "tools/kv/format/entry.h"
-#include "tools/kv/rdb/read_file.h"
+#include "tools/node/kv/format/entry.h"
+#include "tools/node/kv/rdb/read_file.h"
 
 namespace troupe::tools {
 namespace {

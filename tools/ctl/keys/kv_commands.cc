@@ -9,8 +9,8 @@
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/report/report.h"
-#include "tools/kv/format/entry.h"
-#include "tools/resp/writer.h"
+#include "tools/node/kv/format/entry.h"
+#include "tools/node/resp/writer.h"
 
 namespace troupe::tools {
 namespace {

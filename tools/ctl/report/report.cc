@@ -13,7 +13,7 @@
 #include "proto/text_of.h"
 #include "tools/ctl/report/machine_text.h"
 #include "tools/flags/printable.h"
-#include "tools/kv/format/entry.h"
+#include "tools/node/kv/format/entry.h"
 
 namespace troupe::tools {
 namespace {

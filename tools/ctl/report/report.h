@@ -32,7 +32,7 @@ result parse_result(std::string_view reply);
 std::string result_text(const result& r);
 std::string result_json(const result& r);
 
-// What was counted of the clients' commands, or of their keys (tools/kv/engine/busiest.h).
+// What was counted of the clients' commands, or of their keys (tools/node/kv/engine/busiest.h).
 struct busiest {
   int64_t counted = 0;
   std::vector<std::pair<std::string, int64_t>> names;  // and how often each came

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/operations/status/json_text.h"
-#include "tools/kv/format/entry.h"
+#include "tools/node/kv/format/entry.h"
 
 namespace troupe::tools {
 namespace {

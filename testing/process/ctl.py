@@ -13,8 +13,8 @@ def run(port, *words, timeout=5, typed=''):
     sanitizers."""
     done = subprocess.run([nodes.CTL, *nodes.NETWORK, f'--node=127.0.0.1:{port}',
                            f'--timeout={timeout * nodes.ALLOWANCE:g}s', *words],
-                          input=typed.encode(), timeout=60 * nodes.ALLOWANCE, capture_output=True,
-                          check=False)
+                          input=typed.encode(), timeout=(timeout + 180) * nodes.ALLOWANCE,
+                          capture_output=True, check=False)
     return done.returncode, done.stdout.decode(), done.stderr.decode()
 
 

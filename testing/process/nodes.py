@@ -1,6 +1,7 @@
 """Starts real node processes on loopback, with directories of the test, and waits for their
 events."""
 
+import atexit
 import ctypes
 import glob
 import json
@@ -115,7 +116,10 @@ def free_ports(count=1):
 
 
 def make_dir():
-    return tempfile.mkdtemp(dir=os.environ.get('TEST_TMPDIR'))
+    """Returns a new directory that ends with this process. CI has it in memory (.bazelrc)."""
+    path = tempfile.mkdtemp(dir=os.environ.get('TROUPE_TEST_DATA', os.environ.get('TEST_TMPDIR')))
+    atexit.register(shutil.rmtree, path, ignore_errors=True)
+    return path
 
 
 def flip(path, offset):

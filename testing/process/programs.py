@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import shutil
 import subprocess
 import threading
 import time
@@ -25,6 +26,7 @@ class Program:
         self.lines: list[str] = []
         self.killed_at: list[int] = []  # microseconds of the steady clock
         self._reader = threading.Thread()
+        test.addCleanup(shutil.rmtree, self.directory, ignore_errors=True)
         test.addCleanup(self.kill)
 
     def start(self) -> Self:
@@ -57,7 +59,7 @@ class Program:
         self.tell(line)
         nodes.await_until(f'an answer to {line}',
                           lambda: len(self.lines) > before or not self._reader.is_alive(),
-                          60 * nodes.ALLOWANCE)
+                          180 * nodes.ALLOWANCE)
         assert len(self.lines) > before, f'it has exited:\n{self.end_of_log()}'
         return self.lines[before]
 

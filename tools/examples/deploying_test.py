@@ -78,7 +78,8 @@ class PageTest(unittest.TestCase):
             self.assertEqual(re.findall(f'```{language}\n(.*?)```', page, re.DOTALL), [text])
 
 
-class DeployingTest(unittest.TestCase):
+class PodsTest(unittest.TestCase):
+    """Seven machines with names. It has no cases of its own."""
 
     def setUp(self):
         self.addCleanup(partitions.Router(7).close)
@@ -122,6 +123,9 @@ class DeployingTest(unittest.TestCase):
         if not keeps_volume:
             shutil.rmtree(pod.volume)
 
+
+class ResizingTest(PodsTest):
+
     def write_until(self, stopped):
         """Each answer is the new balance, so it shows a lost or repeated write at once."""
         for turn, key in enumerate(itertools.cycle(KEYS)):
@@ -160,6 +164,9 @@ class DeployingTest(unittest.TestCase):
         self.assertEqual(self.errors, [])
         self.assertGreater(min(self.expected.values()), 0)
         self.assertEqual({key: int(renewed.ask(f'get {key}')) for key in KEYS}, self.expected)
+
+
+class DeployingTest(PodsTest):
 
     def test_the_unit_founds_a_cluster_whose_hosts_say_whether_they_may_stop(self):
         pods = self.pods[:3]

@@ -70,7 +70,6 @@ TEST(tickets_test, all_replicas_stay_equal) {
             const auto key = std::to_string(rng() % 50);
             return troupe::entry_for_entity<ticket>(key, reserve{static_cast<int64_t>(rng() % 5)});
           },
-      .seeds = 3,
   };
   EXPECT_EQ(troupe::simulate_machine(trial), absl::OkStatus());
 }

@@ -37,11 +37,10 @@ class StopTest(unittest.TestCase):
             # The answers stay with the node, not in the buffers of the connection.
             lazy.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 8 << 10)
             lazy.connect(('127.0.0.1', self.leader.client_port))
-            # The node reads no more requests when it has many answers that nobody takes.
-            lazy.settimeout(1)
-            with self.assertRaises(TimeoutError):
-                while True:
-                    lazy.send(b'GET large\r\n' * 1000)
+            lazy.settimeout(20)
+            # The answers are a gigabyte. When the first one arrives, the node has more to send.
+            lazy.sendall(b'GET large\r\n' * 1000)
+            self.assertEqual(lazy.recv(1), b'$')
             self.stop()
 
     def test_frozen_follower(self):

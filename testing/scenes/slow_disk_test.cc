@@ -101,7 +101,7 @@ TEST(slow_disk_test, who_has_the_only_slow_disk_makes_way_and_holds_up_nobody) {
 // An answer takes up to 600 ms, and nobody has set the timeouts for that.
 TEST(slow_disk_test, a_cluster_serves_over_links_of_any_length) {
   for (const auto one_way : {30ms, 100ms, 300ms})
-    for (uint64_t seed = 1; seed <= 5; ++seed) {
+    for (uint64_t seed = 1; seed <= 20; ++seed) {
       stage s(present(3, 3), seed);
       for (const auto from : s.nodes().ids())
         for (const auto to : s.nodes().ids()) s.net().set_line(from, to, {0, one_way});

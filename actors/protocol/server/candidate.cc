@@ -97,7 +97,8 @@ void candidate::ask(core::vote_request request) {
 }
 
 // A voter saves its vote before it answers. Also an answer that is too late for the election says
-// how long that takes.
+// how long that takes. A repeated request may need no save, so its answer only raises that time:
+// if the first one was refused, nothing else would tell that the link outlasts each candidacy.
 void candidate::ask_at(const peer_actor& peer, const core::vote_request& request,
                        const std::function<void()>& not_there) {
   const bool binds = request.wanted != vote{};
@@ -117,7 +118,9 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
             else if (members.incarnation_of(to) != 0)
               peers_.on_answer(to, peer);
             if (binds) silent_.erase(to);
-            if (saves && reply.granted) note_save(to, now() - asked);
+            const auto took = now() - asked;
+            if (binds && reply.granted && (saves || took > times_.of(to, now())))
+              note_save(to, took);
             on_reply(reply);
           },
           // No answer is no grant; the election timer tries again. After a timeout the voter stays

@@ -39,10 +39,8 @@ class command_format {
  public:
   // The members besides the leader.
   struct readers {
-    // Of those that have answered and run this program. Empty text: a release that has none.
-    std::map<node_id, std::string> descriptions;
-    // `has_all`, and the cluster has risen to a version in which members describe their formats.
-    bool may_upgrade = false;
+    std::map<node_id, std::string>
+        descriptions;              // of those that have answered and run this program
     bool has_all = false;          // all have answered, or the cluster is new
     machine_version version = {};  // at the end of the log
     uint64_t founding = 0;         // the cluster's founding id; 0: it has none yet
@@ -50,7 +48,8 @@ class command_format {
     std::string decision = {};
     // The filter may call it. The leader logs this command before those that are being filtered.
     std::function<void(std::string command)> decide = {};
-    cluster_version cluster = cluster_version::none;  // which of Troupe's formats may be logged
+    // Which of Troupe's formats may be logged.
+    cluster_version cluster = cluster_version::oldest_peer;
     // All have answered, and versions may rise: none needs an order, or an operator has given one.
     bool may_switch = false;
   };
@@ -89,13 +88,9 @@ class command_format {
     // The program cannot replay the log up to here, so each member needs a snapshot that far.
     log_index snapshot_needed;
   };
-  // Returns nothing if the answer is that of a release without such a query.
+  // Returns nothing if the answer has no requirements, as from a program without a format.
   virtual std::optional<program_fitness> assess_requirements(std::string_view /*answer*/) const {
     return std::nullopt;
-  }
-  // For such a release: why this program could not replace one with that description.
-  virtual std::string why_unfit_to_replace(std::string_view description) const {
-    return why_unreadable(description);
   }
 
   // The program that this one is to replace.
@@ -114,13 +109,9 @@ class command_format {
 
   // -- for a format whose log has the outcomes of commands --
 
-  // From cluster_version::outcomes on, the leader then uses no filter, and has machine::evaluate
-  // replace every command. It also evaluates when the machine is due, and when `readers` changes.
+  // The leader then uses no filter, and has wrapper_hooks::evaluate_outcomes replace every command.
+  // It also evaluates when the machine is due, and when `readers` changes.
   virtual bool logs_outcomes() const { return false; }
-  // The two commands with which each such evaluation begins. Their replacements may be empty.
-  // - That of the first is a decision. The leader logs only this, and then evaluates again.
-  // - That of the second is the work that was due, and is logged before the other replacements.
-  virtual frames opening_for(const readers& /*members*/) const { return {}; }
 
   // For the log. Empty if the program lacks the type.
   virtual std::string name_of_type(uint32_t /*id*/) const { return {}; }

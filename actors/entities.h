@@ -35,10 +35,9 @@ absl::Status create_entity_shards(const group_host& host) {
                                       entity_detail::shard<Es...>::count);
 }
 
-// -- for //testing/kit ----------------------------------------------------------------------------
+// -- for tests of the library ---------------------------------------------------------------------
 
-// One shard that takes all keys, without sessions. Nothing delivers its calls. In the
-// kit it logs requests, as a shard does before cluster version 5.
+// One shard that takes all keys, without sessions. Nothing delivers its calls.
 template <class... Es>
 std::shared_ptr<machine> machine_of_entities() {
   return entity_detail::machine_of_all_keys(entity_detail::shard_description<Es...>());

@@ -17,7 +17,7 @@ namespace troupe {
 
 // The machine, with a bounded table of sessions in front of it and in its snapshots. The table
 // takes log entries of its own, which `inner` skips. Writes without a session reach `inner` as
-// before; they must not begin with `bundle_magic` (replicated/sessions/bundle.h).
+// before; they must not begin with `bundle_magic` (programs/sessions/bundle.h).
 //
 // A machine on its own disk should derive from session_storage too.
 //

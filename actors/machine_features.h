@@ -37,6 +37,9 @@ class machine_features {
   // log entry, when all members support the new version (node_config::auto_upgrade). A node whose
   // log or snapshot has another version stops applying.
   virtual version_range supported_versions() const { return {}; }
+  // The rules before this version only replay old logs. The leader switches to it before it takes a
+  // write, without waiting for an order or for members that are down.
+  virtual machine_version oldest_served_version() const { return supported_versions().oldest; }
   // Follow the rules of this version from now on; until the first call, those of the oldest. Called
   // before `restore` with the snapshot's version, and at each switch. It must not change the state.
   virtual void set_version(machine_version /*now*/) {}
@@ -49,7 +52,7 @@ class machine_features {
 
   // The time at which the leader put the next commands into the log. It is the same on every node,
   // never goes back, and runs on evenly whatever happens to a clock; so results may depend on it.
-  // Not called for commands from before all nodes knew the time. It may be ahead of the calendar:
+  // Not called for the commands in a log of release 0.1.0. It may be ahead of the calendar:
   // see metrics::time_offset.
   virtual void set_time(log_time /*now*/) {}
   // The last time that the machine was told, if its snapshots keep it. The log continues from there

@@ -12,7 +12,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "replicated/waiting/waiters.h"
+#include "programs/waiting/waiters.h"
 #include "replicated_actor.h"
 
 namespace troupe {

@@ -50,7 +50,7 @@ inline std::optional<version_switch> switch_in(const batch& b) {
   return version_switch{machine_version(numbers[0]), machine_version(numbers[1])};
 }
 
-// In a blank batch, which older releases skip: every machine computes a digest of its state here.
+// In a blank batch: every machine computes a digest of its state here.
 inline constexpr std::string_view digest_entry = "digest";
 
 inline bool asks_for_digest(const batch& b) {

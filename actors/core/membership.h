@@ -47,8 +47,6 @@ struct member {
   static constexpr size_t max_data_bytes = 1024;
   std::string data = {};
 
-  // Whether it needs cluster_version::member_settings.
-  bool has_settings() const { return never_campaigns || !data.empty(); }
   bool operator==(const member&) const = default;
 };
 

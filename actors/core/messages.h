@@ -120,7 +120,7 @@ struct append_reply {
   // With `failed`: that is the only reason, and the follower follows the leader all the same.
   bool disk_full = false;
   bool asleep = false;  // the follower expects no heartbeats
-  // How long it refuses other candidates after each request. 0: its version does not tell.
+  // How long it refuses other candidates after each request. 0: it does not tell.
   std::chrono::milliseconds lease{0};
   // The follower's committed founding id; 0 if its log has no id at all. Empty if the log has an id
   // that is not committed yet, or if the follower's version does not tell.

@@ -11,35 +11,15 @@ namespace troupe::core {
 constexpr uint64_t longest_wait_ms = 86'400'000;
 
 // Until the machine says otherwise, something of earlier leaders may be due at any moment.
-timekeeper::timekeeper(const leadership& protocol, const version_offers& offers, const options& o,
-                       const clock_reading& reading)
+timekeeper::timekeeper(const leadership& protocol, const options& o, const clock_reading& reading)
     : protocol_(protocol),
-      offers_(offers),
       clock_(o.clock),
       last_jumps_(reading.since_start),
-      machine_has_format_(o.machine_has_format),
       offset_(o.offset),
       awaits_state_(o.is_behind_snapshot),
       due_(o.clock.runs() ? 1 : 0) {}
 
 // -- the time in batches --------------------------------------------------------------------------
-
-bool timekeeper::is_right() const {
-  if (runs()) return knows_quorum_clocks_;
-  return !awaits_members_;
-}
-
-bool timekeeper::on_member_answered(node_id from) {
-  if (!awaits_members_) return false;
-  const auto has_answered = [&](const auto& member) {
-    const node_id id = member.first;
-    return id == from || id == protocol_.elected().leader.node || protocol_.last_heard(id);
-  };
-  awaits_members_ = offers_.supported_by(from) >= cluster_version::batch_time &&
-                    !has_early_time() &&
-                    !std::ranges::all_of(protocol_.members().nodes(), has_answered);
-  return !awaits_members_;
-}
 
 log_time timekeeper::agreed(const clock_reading& reading) {
   on_reading(reading);
@@ -62,7 +42,6 @@ log_time timekeeper::seal(const clock_reading& reading) {
 }
 
 log_time timekeeper::read(const clock_reading& reading) {
-  if (!runs() && member_without_time() && !has_early_time()) return {};
   const auto time = agreed(reading);
   learn(time);
   return clock_.now(reading.now, time, offset());

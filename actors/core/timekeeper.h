@@ -10,12 +10,11 @@
 #include "actors/core/clock_reading.h"
 #include "actors/core/leadership.h"
 #include "actors/core/log_clock.h"
-#include "actors/core/versions.h"
 
 namespace troupe::core {
 
 // The entry of a blank batch whose leader has not served the time since the batch before: that time
-// has jumped, or writes were refused for lack of space. Older releases skip it like any other.
+// has jumped, or writes were refused for lack of space.
 inline constexpr std::string_view outage_entry = "outage";
 
 class timekeeper {
@@ -26,12 +25,10 @@ class timekeeper {
     // The log does not go back to its beginning. So after a restore, the machine's state may have a
     // later time than any batch.
     bool is_behind_snapshot = false;
-    bool machine_has_format = false;  // machine::format, which no release without a time offers
   };
 
   // Make it at the election.
-  timekeeper(const leadership& protocol, const version_offers& offers, const options& o,
-             const clock_reading& reading);
+  timekeeper(const leadership& protocol, const options& o, const clock_reading& reading);
 
   // -- the time in batches --
 
@@ -39,19 +36,8 @@ class timekeeper {
   bool runs() const { return clock_.runs(); }
   log_time at(instant now) const { return clock_.at(now); }
   // Whether commands may be sealed. Until the clocks of a quorum are known, the time may be behind,
-  // and would jump while somebody waits for the end of a minute. In a log without a time, a member
-  // that has not answered counts as too old for one, so the leader awaits its members first.
-  bool is_right() const;
-  void await_members() { awaits_members_ = true; }
-  // Call it after the member's offer was heard. True if that ends the wait.
-  bool on_member_answered(node_id from);
-  void give_up_members() { awaits_members_ = false; }
-  // A member that may be unable to read a batch with a time; 0: there is none.
-  node_id member_without_time() const {
-    return offers_.member_without(cluster_version::batch_time, protocol_.members());
-  }
-  // Whether batches get a time although a member has not said that it can read one.
-  bool has_early_time() const { return machine_has_format_ && knows_quorum_clocks_; }
+  // and would jump while somebody waits for the end of a minute.
+  bool is_right() const { return knows_quorum_clocks_; }
   // The time that the clocks of a quorum show at least; 0 if they are not known.
   log_time agreed(const clock_reading& reading);
   // True if `agreed` is the first time that is known of a quorum.
@@ -59,7 +45,7 @@ class timekeeper {
   // Whether the log is far behind `agreed`, as after all nodes were down for a while.
   bool is_behind(instant now, log_time agreed) const;
 
-  // The time for a batch that is sealed now; 0 while a member may be too old for one.
+  // The time for a batch that is sealed now; in a new log, 0 until a quorum's clocks are known.
   log_time seal(const clock_reading& reading);
   // The same in two steps, for commands that the machine evaluates before they are sealed.
   log_time read(const clock_reading& reading);
@@ -105,14 +91,11 @@ class timekeeper {
 
  private:
   const leadership& protocol_;
-  const version_offers& offers_;
   log_clock clock_;
   clock_jumps last_jumps_;
-  const bool machine_has_format_;
   std::optional<std::chrono::seconds> offset_;
   bool awaits_state_;
   log_time due_, sealed_;
-  bool awaits_members_ = false;
   instant resumed_;
   bool is_untold_ = false;
   bool knows_quorum_clocks_ = false;

@@ -22,21 +22,16 @@ class timekeeper_test : public testing::Test {
   // The log had this time at the election; 0: it has none.
   timekeeper keeper(log_time log, timekeeper::options o = {}) const {
     o.clock.note(log, time_zero);
-    return {leader_, offers_, o, after(0)};
-  }
-  void offer(uint64_t from, cluster_version v = cluster_version::newest) {
-    offers_.hear(node_id(from), {.cluster = v}, time_zero);
+    return {leader_, o, after(0)};
   }
   // A follower acknowledges the first entry.
   void answer(uint64_t from, log_time clock, instant now = time_zero) {
-    offer(from);
     leader_.on_clock(node_id(from), clock, now, now);
     leader_.on_flushed(at(led_by(4), 6), now);
     leader_.on_acked(node_id(from), at(led_by(4), 6), now, 0, now);
   }
 
   leadership leader_{won(4, 1), majority_of(3), {}, {at(two, 5), 0}, {}, time_zero};
-  version_offers offers_{node_id(1), {}, ms(1000)};
 };
 
 TEST_F(timekeeper_test, no_command_is_sealed_until_the_clocks_of_a_quorum_are_known) {
@@ -49,35 +44,11 @@ TEST_F(timekeeper_test, no_command_is_sealed_until_the_clocks_of_a_quorum_are_kn
   EXPECT_FALSE(time.learn(time.agreed(after(1)))) << "that is no news";
 }
 
-TEST_F(timekeeper_test, a_log_gets_no_time_while_a_member_may_be_too_old_to_read_one) {
+TEST_F(timekeeper_test, a_new_log_gets_its_time_from_the_clocks_of_a_quorum) {
   auto time = keeper({});
-  answer(2, noon);
   EXPECT_EQ(time.seal(after(0)), log_time());
-  answer(3, noon);
-  EXPECT_EQ(time.seal(after(0)), noon);
-}
-
-TEST_F(timekeeper_test, a_machine_with_a_format_needs_only_the_clocks_of_a_quorum) {
-  auto time = keeper({}, {.machine_has_format = true});
   answer(2, noon);
-  time.learn(time.agreed(after(0)));
   EXPECT_EQ(time.seal(after(0)), noon);
-}
-
-TEST_F(timekeeper_test, the_members_are_awaited_until_all_have_answered_or_one_is_older) {
-  auto time = keeper({}), beside_older = keeper({});
-  time.await_members();
-  beside_older.await_members();
-  offer(2, cluster_version::first);
-  EXPECT_TRUE(beside_older.on_member_answered(node_id(2)));
-  offer(2);
-  EXPECT_FALSE(time.on_member_answered(node_id(2)));
-  EXPECT_FALSE(time.is_right());
-  answer(2, noon);
-  offer(3);
-  EXPECT_TRUE(time.on_member_answered(node_id(3)));
-  EXPECT_TRUE(time.is_right());
-  EXPECT_FALSE(time.on_member_answered(node_id(3))) << "the wait has ended already";
 }
 
 TEST_F(timekeeper_test, a_log_that_is_behind_a_quorums_clocks_catches_up_with_the_next_batch) {

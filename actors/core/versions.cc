@@ -74,20 +74,23 @@ cluster_version version_offers::common_cluster_version(const membership& members
 
 cluster_version version_offers::automatic_cluster_version(const membership& members,
                                                           instant now) const {
-  if (!may_switch_by_itself(members, now)) return cluster_version::none;
-  return common_cluster_version(members, now);
+  if (may_switch_by_itself(members, now)) return common_cluster_version(members, now);
+  return is_new_ && skips_silent_ ? version_of_answering(members, now) : cluster_version::none;
 }
 
-cluster_version version_offers::supported_by(node_id id) const {
+// `none` if a member upgrades manually: a silent one may then have to stay on its release.
+cluster_version version_offers::version_of_answering(const membership& members, instant now) const {
+  auto common = own_.cluster;
+  for (const auto& [id, member] : members.nodes())
+    if (const auto* offer = offer_of(id, now))
+      common = std::min(common, offer->on_order ? cluster_version::none : offer->cluster);
+  return common;
+}
+
+std::optional<cluster_version> version_offers::supported_by(node_id id) const {
   if (id == self_) return own_.cluster;
   const auto it = heard_.find(id);
-  return it != heard_.end() ? it->second.first.cluster : cluster_version::none;
-}
-
-node_id version_offers::member_without(cluster_version v, const membership& members) const {
-  for (const auto& [id, member] : members.nodes())
-    if (supported_by(id) < v) return id;
-  return {};
+  return it != heard_.end() ? std::optional(it->second.first.cluster) : std::nullopt;
 }
 
 }  // namespace troupe::core

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "../../proto/machine_entries.h"
@@ -30,7 +31,10 @@ class version_offers {
   // A cluster is new until its first leader logs a command. It has no data to roll back to, so none
   // of its versions waits for an order.
   void on_commands() { is_new_ = false; }
-  bool needs_order(const version_offer& of_member) const { return of_member.on_order && !is_new_; }
+  bool is_new() const { return is_new_; }
+  // A new cluster has waited long enough, and takes its cluster version from the founders that
+  // answer.
+  void skip_silent_founders() { skips_silent_ = true; }
 
   void hear(node_id from, const version_offer& offer, instant now);
   bool has_offer(node_id id, instant now) const { return offer_of(id, now) != nullptr; }
@@ -48,20 +52,21 @@ class version_offers {
 
   // The newest cluster version that all members support; `none` while one does not answer.
   cluster_version common_cluster_version(const membership& members, instant now) const;
-  // The same, but also `none` if the cluster must not rise to it by itself.
+  // The version to which the cluster may rise by itself; `none` if it must not.
   cluster_version automatic_cluster_version(const membership& members, instant now) const;
-  // What the member has offered last, however long ago; `none` if it has never answered.
-  cluster_version supported_by(node_id id) const;
-  // A member that has not offered this version; 0: all have.
-  node_id member_without(cluster_version v, const membership& members) const;
+  // What the member has offered last, however long ago.
+  std::optional<cluster_version> supported_by(node_id id) const;
 
  private:
+  bool needs_order(const version_offer& of_member) const { return of_member.on_order && !is_new_; }
+  cluster_version version_of_answering(const membership& members, instant now) const;
   const version_offer* offer_of(node_id id, instant now) const;
 
   node_id self_;
   version_offer own_;
   duration lifetime_;
   bool is_new_;
+  bool skips_silent_ = false;
   instant changed_ = {};
   std::map<node_id, std::pair<version_offer, instant>> heard_;
 };

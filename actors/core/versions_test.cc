@@ -68,8 +68,8 @@ TEST_F(versions_test, the_cluster_version_is_the_lowest_offer_of_all_members_and
   const auto rises_to = [&] { return offers.automatic_cluster_version(with_learner, at); };
   offers.hear(node_id(2), {}, at);
   EXPECT_EQ(rises_to(), cluster_version::none);
-  offers.hear(node_id(3), {.cluster = cluster_version::envelopes}, at);
-  EXPECT_EQ(rises_to(), cluster_version::envelopes);
+  offers.hear(node_id(3), {.cluster = cluster_version::oldest_peer}, at);
+  EXPECT_EQ(rises_to(), cluster_version::oldest_peer);
   for (const int id : {2, 3}) offers.hear(node_id(id), {.cluster = cluster_version{999}}, at);
   EXPECT_EQ(rises_to(), cluster_version::newest) << "the leader's own";
   at += std::chrono::seconds(2);
@@ -83,17 +83,20 @@ TEST_F(versions_test, one_member_that_wants_an_order_holds_back_the_cluster_vers
   EXPECT_EQ(offers.common_cluster_version(with_learner, at), cluster_version::newest);
 }
 
-TEST_F(versions_test, a_member_lacks_a_cluster_version_until_it_has_offered_it) {
-  const auto lacks = [&] {
-    return offers.member_without(cluster_version::batch_time, with_learner);
-  };
-  EXPECT_EQ(lacks(), node_id(2));
+TEST_F(versions_test, only_a_new_cluster_takes_its_cluster_version_from_those_that_answer) {
+  const auto rises_to = [&] { return offers.automatic_cluster_version(with_learner, at); };
+  offers = {node_id(1), {}, std::chrono::seconds(1), /*is_first_leader=*/true};
   offers.hear(node_id(2), {}, at);
-  offers.hear(node_id(3), {.cluster = cluster_version::first}, at);
-  offers.hear(node_id(9), {}, at);
-  EXPECT_EQ(lacks(), node_id(3));
-  offers.hear(node_id(3), {.cluster = cluster_version::batch_time}, at);
-  EXPECT_EQ(lacks(), node_id());
+  EXPECT_EQ(rises_to(), cluster_version::none);
+  offers.skip_silent_founders();
+  EXPECT_EQ(rises_to(), cluster_version::newest);
+  offers.hear(node_id(2), {.cluster = cluster_version::oldest_peer}, at);
+  EXPECT_EQ(rises_to(), cluster_version::oldest_peer);
+  offers.hear(node_id(2), {.on_order = true}, at);
+  EXPECT_EQ(rises_to(), cluster_version::none);
+  offers.hear(node_id(2), {}, at);
+  offers.on_commands();
+  EXPECT_EQ(rises_to(), cluster_version::none);
 }
 
 }  // namespace

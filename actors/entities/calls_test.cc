@@ -205,15 +205,6 @@ TEST_F(calls_test, a_call_that_an_operator_drops_is_no_failure_of_its_sender) {
   EXPECT_EQ(failure_count(), 0U);
 }
 
-TEST_F(calls_test, before_calls_can_be_set_aside_a_refused_one_waits_at_its_sender) {
-  begin<1>(cluster_version::outcomes);
-  set_blocked(true);
-  pay({{30}});
-  EXPECT_EQ(cents(), "70 0");
-  set_blocked(false);
-  EXPECT_EQ(cents(), "70 30");
-}
-
 TEST_F(calls_test, no_error_of_a_handler_passes_for_a_lost_result) {
   begin<3>();
   pay({{-30}});
@@ -244,7 +235,7 @@ TEST_F(calls_test, a_notification_stays_behind_a_call_that_is_kept) {
 }
 
 TEST_F(calls_test, a_notification_waits_for_cluster_version_7) {
-  begin<1>(cluster_version::set_aside_calls);
+  begin<1>(cluster_version::oldest_peer);
   EXPECT_THAT(pay({.sends = {5}, .notifies = true}), testing::HasSubstr("cluster version 7"));
   EXPECT_EQ(cents(), "100 0");
 }

@@ -71,12 +71,12 @@ absl::StatusOr<front::options> options_for_all(size_t shards, OptionsOf options_
 
 absl::Status add_shards_to_api(const actor_description& shard, const group_host& host,
                                const std::string& /*kind*/, api_port& to) {
-  const auto shards = shard.shard->shard_count();
+  const auto shards = program_of_shard(shard).shard_count();
   const auto options_of = [&](const std::string& group) -> absl::StatusOr<front::options> {
     return front_options_for(host, group, host.request_timeout());
   };
   TROUPE_TRY_LET(const auto o, options_for_all(shards, options_of));
-  return add_entities_to_api(*shard.shard, host, o, to);
+  return add_entities_to_api(program_of_shard(shard), host, o, to);
 }
 
 }  // namespace
@@ -85,7 +85,7 @@ group_kind kind_of(const actor_description& shard) {
   auto kind = untyped::kind_of(shard.types.state_name, shard, nullptr);
   kind.replicas = 3;
   kind.is_permanent = true;
-  const auto shared = std::make_shared<hosted_entities>(*shard.shard);
+  const auto shared = std::make_shared<hosted_entities>(program_of_shard(shard));
   kind.monitor = shared;
   kind.configure = [check_as_actor = kind.configure, shared](const member_options& options) {
     TROUPE_TRY(check_as_actor(options));
@@ -181,7 +181,8 @@ absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t 
                                           connect_mode::at_once);
   };
   TROUPE_TRY_LET(auto o, options_for_all(shards, options_of));
-  return route_by_key(host.system(), std::move(o), std::make_shared<group_host>(host), what.feed);
+  return route_by_key(host.system(), std::move(o), std::make_shared<group_host>(host),
+                      feed_of_handle(what));
 }
 
 absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
@@ -196,7 +197,7 @@ absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t 
                                             connect_mode::at_once);
   };
   TROUPE_TRY_LET(auto o, options_for_all(shards, options_of));
-  return route_by_key(system, std::move(o), nullptr, what.feed);
+  return route_by_key(system, std::move(o), nullptr, feed_of_handle(what));
 }
 
 }  // namespace troupe::entity_detail

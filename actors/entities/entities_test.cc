@@ -17,8 +17,8 @@
 #include "actors/command_format.h"
 #include "actors/entities/sample_entities.h"
 #include "actors/in_process.h"
+#include "actors/programs/description/own_request.h"
 #include "actors/protocol/handle/erased_system.h"
-#include "actors/replicated/types/own_request.h"
 #include "actors/waiting.h"
 #include "storage/on_disk.h"
 

@@ -3,7 +3,7 @@
 
 #include <concepts>
 
-#include "../replicated/struct_check.h"
+#include "../programs/struct_check.h"
 #include "entity_effects.h"
 #include "handle/changes.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "../replicated/handler.h"
+#include "../programs/handler.h"
 #include "replica/entity_write.h"
 #include "rows.h"
 

@@ -6,11 +6,18 @@
 
 #include <caf/typed_actor.hpp>
 
-#include "../replicated/typed_state.h"
+#include "../programs/description_builder.h"
+#include "../programs/handler.h"
+#include "../programs/response_maker.h"
+#include "../programs/struct_check.h"
+#include "../runtime/compat/inspect_std.h"
 #include "entity_effects.h"
 #include "handle/changes.h"
 
 namespace troupe::entity_detail {
+
+// Null if the entities of this handle have no feed.
+const feed_type* feed_of_handle(const actor_description& handle);
 
 // As response_of_result, but compiled once.
 caf::message response_of_listing(const request_result& r);
@@ -58,9 +65,9 @@ class handle_description<E, types<Ms...>> {
                   listing_kind<E>());
     if constexpr (has_feed<E>) {
       b.add_kind(change_query_kind());
-      b.fields().feed = feed_type::of<E>();
+      b.fields().extension = feed_type::of<E>();
     }
-    b.fields().is_shard = true;
+    b.fields().logs_outcomes = true;
     return b.fields();
   }
 

@@ -1,8 +1,8 @@
 // What a restore holds of a shard. testing/api/shop_test has real hosts and ctl.
 #include "actors/entities/outcomes_fixture.h"
 #include "actors/entities/program/attempt_changes.h"
+#include "actors/programs/effects/held_page.h"
 #include "actors/protocol/state/wrapper_hooks.h"
-#include "actors/replicated/effects/held_page.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -89,7 +89,7 @@ TEST_F(shard_hold_test, a_cancelled_timer_never_fires_and_a_cancelled_task_gets_
 }
 
 TEST_F(shard_hold_test, an_import_can_hold_only_when_no_member_would_ignore_it) {
-  members_.cluster = cluster_version::entity_rows;
+  members_.cluster = cluster_version::oldest_peer;
   leader_ = machine_of_entities<clerk, counter>();
   follower_ = machine_of_entities<clerk, counter>();
   EXPECT_EQ(order(own_request::set_held{1}), std::nullopt);

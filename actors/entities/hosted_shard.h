@@ -1,12 +1,11 @@
-// A shard as its node sees it. Each log begins as that of release 0.5.0, with requests, and has
-// outcomes from its first decision of cluster version 5 on. This part alone knows both machines.
+// Makes the state machine of a shard.
 #pragma once
 
 #include <memory>
 #include <string>
 
 #include "actors/entities/machine/shard_accounting.h"
-#include "actors/replicated/types/actor_description.h"
+#include "actors/programs/description/actor_description.h"
 
 namespace troupe::entity_detail {
 

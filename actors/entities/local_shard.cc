@@ -4,12 +4,12 @@
 #include <stdexcept>
 
 #include "absl/strings/str_cat.h"
-#include "actors/command_format.h"
 #include "actors/entities/hosted_shard.h"
 #include "actors/entities/program/attempt_changes.h"
 #include "actors/entities/program/shard_requests.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/effects/call_courier.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/runtime/compat/type_ids.h"
 
 namespace troupe::entity_detail {
@@ -21,25 +21,30 @@ std::shared_ptr<machine> machine_of_all_keys(const actor_description& program) {
 local_shard::local_shard(const actor_description& program, log_time start)
     : program_(program), machine_(machine_of_shard(program)), now_(start) {
   compat::register_types();  // errors need them on CAF 1.x
-  const auto version = machine_->supported_versions().newest;
-  machine_->set_version(version);
-  opening_ = machine_->format()->opening_for(
-      {.has_all = true, .version = version, .cluster = cluster_version::newest});
+  machine_->set_version(machine_->supported_versions().newest);
   write("");  // logs the first decision
 }
 
 std::string local_shard::write(const std::string& entry) {
-  auto commands = opening_;
+  const command_format::readers alone{.has_all = true,
+                                      .version = machine_->supported_versions().newest,
+                                      .cluster = cluster_version::newest};
+  frames commands;
   commands.add(entry);
   for (;;) {
-    frames replacements, results;
-    machine_->evaluate({now_}, commands, replacements);
+    const auto evaluated = hooks_of(*machine_).evaluate_outcomes({now_}, alone, commands);
     machine_->set_time(now_);
-    machine_->apply(next_, replacements, results);
-    next_ += replacements.size();
-    const bool has_decided = !(*replacements.begin()).empty();
-    if (!has_decided) return std::string(*std::next(results.begin(), opening_.size()));
+    for (const auto& own : {evaluated.decision, evaluated.due_work})
+      if (!own.empty()) apply(own);
+    if (evaluated.decision.empty()) return apply(*evaluated.replacements.begin());
   }
+}
+
+std::string local_shard::apply(std::string_view command) {
+  frames one, results;
+  one.add(command);
+  machine_->apply(std::exchange(next_, next_.next()), one, results);
+  return std::string(*results.begin());
 }
 
 std::string local_shard::read(const std::string& entry) {
@@ -84,7 +89,7 @@ void local_shard::deliver(const std::string& target, uint64_t caller,
 }
 
 size_t local_shard::run_tasks(type_hash task, const worker& work) {
-  const auto& program = *program_.shard;
+  const auto& program = program_of_shard(program_);
   wanted_tasks asked;
   for (const auto& [id, m] : program.messages())
     if (m.task == task) asked.wanted[id] = UINT64_MAX;

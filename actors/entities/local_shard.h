@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "../replicated/types/actor_description.h"
-#include "../replicated/types/own_entries.h"
+#include "../programs/description/actor_description.h"
+#include "../programs/description/own_entries.h"
 
 namespace troupe::entity_detail {
 
-// Without sessions. It logs no outcomes until it is evaluated for the first time.
+// Without sessions.
 std::shared_ptr<machine> machine_of_all_keys(const actor_description& program);
 
 class local_shard {
@@ -33,12 +33,12 @@ class local_shard {
   std::vector<std::string> failures();
 
  private:
+  std::string apply(std::string_view command);
   bool respond_to_cancelled();
   void deliver(const std::string& target, uint64_t caller, const numbered_entries& calls);
 
   const actor_description& program_;
   std::shared_ptr<machine> machine_;
-  frames opening_;
   log_time now_;
   log_index next_{1};
 };

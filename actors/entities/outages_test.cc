@@ -163,7 +163,7 @@ TEST_F(outages_test, a_programs_timer_follows_cluster_time) {
 // Its log and snapshots are those of release 0.7.0.
 class upgrade_outage_test : public outages_test {
  protected:
-  upgrade_outage_test() : outages_test(cluster_version::entity_rows) {
+  upgrade_outage_test() : outages_test(cluster_version::oldest_peer) {
     write(keyed_addition());
     finish_run();
   }

@@ -17,8 +17,9 @@
 #include "actors/entities/replica/shard_draft.h"
 #include "actors/entities/sample_entities.h"
 #include "actors/entities/store/fake_disk.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/effects/call_courier.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace samples::outcomes {
 
@@ -116,15 +117,15 @@ class outcomes_test : public testing::Test {
   // Logs any decisions, and returns the work that was due and the replacements.
   frames evaluate(const texts& entries) {
     members_.descriptions[node_id(2)] = follower_->format()->description();
-    auto commands = leader_->format()->opening_for(members_);
+    frames commands;
     for (const auto& entry : entries) commands.add(entry);
     for (;;) {
-      frames replacements;
-      leader_->evaluate({now_}, commands, replacements);
-      auto rest = replacements.view();
-      const auto decision = take_front(rest, 1);
-      if ((*decision.begin()).empty()) return frames(rest);
-      commit(decision);
+      const auto result = hooks_of(*leader_).evaluate_outcomes({now_}, members_, commands);
+      frames logged;
+      logged.add(result.decision.empty() ? result.due_work : result.decision);
+      logged.add_all(result.replacements);
+      if (result.decision.empty()) return logged;
+      commit(logged);
     }
   }
   // Applies the entries at both replicas, and returns the bytes of their results.
@@ -219,8 +220,9 @@ class outcomes_test : public testing::Test {
   static std::shared_ptr<machine> machine_on(std::shared_ptr<record_disk> disk,
                                              byte_count memory = MiB(1 << 20)) {
     const auto& program = shard_description<Es...>();
-    const auto host = std::make_shared<shard_accounting>(*program.shard);
-    if (disk) host->memory.use_disk(std::move(disk), program.shard->shard_count(), memory);
+    const auto host = std::make_shared<shard_accounting>(program_of_shard(program));
+    if (disk)
+      host->memory.use_disk(std::move(disk), program_of_shard(program).shard_count(), memory);
     return machine_of_shard(program, "", host);
   }
   template <class... Es>
@@ -241,7 +243,7 @@ class outcomes_test : public testing::Test {
   std::shared_ptr<fake_disk> disk_ = std::make_shared<fake_disk>();
   std::shared_ptr<machine> leader_ = machine_of_entities<counter, buyer>(),
                            follower_ = machine_on<counter, buyer>(disk_);
-  command_format::readers members_{.has_all = true, .cluster = cluster_version::outcomes};
+  command_format::readers members_{.has_all = true};
   log_time now_{1000};
   log_index next_{1};
 };

@@ -85,15 +85,17 @@ class outside_test : public outcomes_test {
 TEST_F(outside_test, a_task_has_one_response_and_outlives_its_entity_but_not_a_failed_write) {
   tell("a", {.to = {"x"}, .refuses = true});
   tell("a", {.to = {"y"}});
-  EXPECT_EQ(tell("a", {.erases = true}), "0");
+  tell("erased", {.to = {"z"}});
+  EXPECT_EQ(tell("erased", {.erases = true}), "0");
   EXPECT_FALSE(leader_->due());
   ASSERT_EQ(restart<clerk>(leader_), absl::OkStatus());
   const auto found = due();
-  ASSERT_EQ(found.size(), 1U);
+  ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(write(found[0].entry), "raft: the bytes are no request");
   write_all({report(found[0], 7), report(found[0], 7)});
-  write(report(found[0], 7));
+  write_all({report(found[0], 7), report(found[1], 7)});
   EXPECT_EQ(read<clerk>("a"), "7");
+  EXPECT_EQ(read<clerk>("erased"), "0");
   EXPECT_EQ(tasks().count, 0U);
 }
 

@@ -9,7 +9,7 @@
 #include <gmock/gmock.h>
 
 #include "actors/entities/outcomes_fixture.h"
-#include "actors/replicated/types/initial_values.h"
+#include "actors/programs/description/initial_values.h"
 
 namespace samples::fit {
 
@@ -136,7 +136,7 @@ TEST_F(program_fit_test, a_former_name_is_needed_until_a_release_with_it_has_led
 
 TEST_F(program_fit_test, data_of_cluster_version_6_is_judged_by_the_program_of_its_snapshot) {
   using undeclared = fit::account<fit::renamed<false>>;
-  begin<fit::first>(cluster_version::entity_rows);
+  begin<fit::first>(cluster_version::oldest_peer);
   EXPECT_THAT(conflicts<undeclared>(), ElementsAre(HasSubstr("`amount` has the place")));
   // Release 0.7.0 has let such a program run.
   ASSERT_TRUE(restart<undeclared>(leader_).ok() && restart<undeclared>(follower_).ok());

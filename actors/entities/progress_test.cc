@@ -309,22 +309,6 @@ TEST_F(progress_test, two_more_kills_in_the_same_call_park_it) {
   EXPECT_EQ(set_aside().count, 1U);
 }
 
-TEST_F(progress_test, before_cluster_version_6_a_suspect_call_waits_at_its_sender) {
-  members_.cluster = cluster_version::outcomes;
-  leader_ = machine_of_entities<worker<>, sample::client>();
-  follower_ = machine_of_entities<worker<>, sample::client>();
-  call("ann", "bob", {{"1"}});
-  end_node_in("1", suspect_state::harmful);
-  deliver_calls();
-  EXPECT_EQ(poll().of_target.size(), 1U);
-  EXPECT_EQ(set_aside().count, 0U);
-  for (int i = 0; i < 10; ++i) pass_and_deliver(30'000);
-  EXPECT_EQ(notes_of("bob"), "");
-  propose({for_shard(shard_request::retry_failures)});
-  deliver_calls();
-  EXPECT_EQ(notes_of("bob"), "1");
-}
-
 TEST_F(progress_test, a_handler_that_has_crashed_a_node_waits_for_it_and_the_others_go_on) {
   const handler_holds::harm crash{id_of<timer_of<worker<>, job>>(), node_id(2)};
   holds_->add(crash, /*is_crash=*/true, {}, sample::clock_time);

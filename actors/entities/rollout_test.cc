@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "actors/entities/outcomes_fixture.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/types/value_hash.h"
+#include "actors/programs/effects/call_courier.h"
+#include "actors/types/value_hash.h"
 
 namespace samples::rollout {
 

@@ -400,15 +400,6 @@ TEST_F(rows_test, the_first_row_waits_for_all_members_and_then_bars_a_rollback) 
   EXPECT_THAT(restart<board<0>>(follower_).message(), HasSubstr("board/row/note"));
 }
 
-TEST_F(rows_test, rows_wait_for_their_cluster_version) {
-  members_.cluster = cluster_version::outcomes;
-  leader_ = machine_of_entities<board<1>>();
-  follower_ = machine_of_entities<board<1>>();
-  EXPECT_THAT(change("a", {.puts = {1}}), HasSubstr("rows require cluster version 6"));
-  members_.cluster = cluster_version::entity_rows;
-  EXPECT_EQ(change("a", {.puts = {1}}), "1:");
-}
-
 TEST_F(rows_test, no_release_changes_the_type_of_a_key) {
   change("a", {.puts = {1}});
   EXPECT_THAT(restart<board<4>>(follower_).message(),
@@ -419,7 +410,7 @@ TEST_F(rows_test, rows_migrate_with_the_version_of_their_owner) {
   const auto oldest = [&] {
     return value_in_result<program_requirements>(query(bytes_of({own_request::requirements{}})))
         .value()
-        .entities.at("board")
+        .keyed.at("board")
         .first;
   };
   change("a", {.puts = numbers(0, 5000), .text = "old"});

@@ -9,7 +9,11 @@
 #include <tuple>
 #include <utility>
 
-#include "../replicated/typed_state.h"
+#include "../programs/description_builder.h"
+#include "../programs/handler.h"
+#include "../programs/response_maker.h"
+#include "../programs/struct_check.h"
+#include "../runtime/compat/inspect_std.h"
 #include "entity_check.h"
 #include "entity_effects.h"
 #include "handle/changes.h"

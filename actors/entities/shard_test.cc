@@ -10,8 +10,8 @@
 #include "actors/entities/hosted_shard.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/entities/sample_entities.h"
+#include "actors/programs/description/own_request.h"
 #include "actors/protocol/state/wrapper_hooks.h"
-#include "actors/replicated/types/own_request.h"
 
 // Two releases of one entity. The second appends fields to the state, to a struct in it and to a
 // timer, and migrates.
@@ -111,18 +111,18 @@ class request_log_test : public testing::Test {
   }
   std::string apply(const std::string& entry) {
     frames commands;
-    if (has_outcomes_)
-      commands =
-          machine_->format()->opening_for({.has_all = true, .cluster = cluster_version::newest});
     commands.add(entry);
-    for (;;) {
+    while (has_outcomes_) {
+      const auto result = hooks_of(*machine_).evaluate_outcomes(
+          {log_time(now_)}, {.has_all = true, .cluster = cluster_version::newest}, commands);
+      machine_->set_time(log_time(now_));
       frames logged;
-      machine_->evaluate({log_time(now_)}, commands, logged);
-      if (has_outcomes_) machine_->set_time(log_time(now_));
+      logged.add(result.decision.empty() ? result.due_work : result.decision);
+      logged.add_all(result.replacements);
       const auto results = apply_all(logged);
-      const bool is_decision = has_outcomes_ && !(*logged.begin()).empty();
-      if (!is_decision) return std::string(*std::next(results.begin(), commands.size() - 1));
+      if (result.decision.empty()) return std::string(*std::next(results.begin()));
     }
+    return std::string(*apply_all(commands).begin());
   }
   std::string query(const std::string& entry) {
     frames results;
@@ -353,11 +353,18 @@ TEST_F(request_log_test, the_switch_to_outcomes_keeps_entities_timers_and_calls)
   EXPECT_EQ(total_of("a"), "111");
 }
 
-TEST_F(request_log_test, a_command_of_a_later_shard_is_refused_until_the_switch) {
-  const auto format = machine_->format();
-  const auto logged = format->filter_for({})(only({for_shard(shard_request::freeze, 1)}));
-  ASSERT_TRUE(logged);
-  EXPECT_EQ(text_of(std::string(*apply_all(*logged).begin())), "raft: requires cluster version 5");
+TEST_F(request_log_test, a_new_shard_never_has_the_form_of_that_release) {
+  const auto has_outcomes = [this] {
+    std::string bytes;
+    const auto source = machine_->begin_snapshot();
+    for (auto piece = source->next().value(); !piece.empty(); piece = source->next().value())
+      bytes += piece;
+    return bytes.contains("TROUPEO1");
+  };
+  EXPECT_TRUE(has_outcomes());
+  ASSERT_EQ(restart(), absl::OkStatus());
+  tell("a", add{1});
+  EXPECT_FALSE(has_outcomes()) << "a request shows that the log is an old one";
 }
 
 TEST(keys_test, the_shard_of_a_key_never_changes) {

@@ -13,9 +13,9 @@
 #include "actors/hosts/client/ask_any_server.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/operations/service/startup.h"
+#include "actors/programs/agreement/actor_format.h"
+#include "actors/programs/description/own_request.h"
 #include "actors/protocol/state/program_fit.h"
-#include "actors/replicated/agreement/actor_format.h"
-#include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
@@ -68,8 +68,8 @@ absl::Status check_against_shards(const group_host& host, const actor_descriptio
   constexpr std::chrono::milliseconds longest_timeout(16'000);
   std::chrono::milliseconds timeout(250);
   for (size_t attempt = 0;; ++attempt) {
-    const auto answers =
-        ask_replicas(host, group_of_shard(attempt % shard.shard->shard_count()), timeout);
+    const auto answers = ask_replicas(
+        host, group_of_shard(attempt % program_of_shard(shard).shard_count()), timeout);
     TROUPE_TRY(check_own_replicas(host, shard));
     if (answers) return judge_answers(own, *answers);
     constexpr size_t min_attempts = 3;

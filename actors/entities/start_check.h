@@ -3,7 +3,7 @@
 
 #include "absl/status/status.h"
 #include "actors/group_host.h"
-#include "actors/replicated/types/actor_description.h"
+#include "actors/programs/description/actor_description.h"
 
 namespace troupe::entity_detail {
 

@@ -3,7 +3,7 @@
 #include "absl/strings/str_split.h"
 #include "actors/entities/leader/attempt_evaluation.h"
 #include "actors/entities/outcomes_fixture.h"
-#include "actors/replicated/effects/call_courier.h"
+#include "actors/programs/effects/call_courier.h"
 
 namespace samples::task_rules {
 
@@ -169,10 +169,9 @@ TEST_F(task_rules_test, a_task_can_be_cancelled_once_from_the_write_that_runs_it
 TEST_F(task_rules_test, a_task_whose_attempts_the_log_may_lack_counts_as_run) {
   begin_cluster(cluster_version::outcomes);
   tell({.runs = 2});
-  ASSERT_TRUE(log(1, {7, 1}));
-  EXPECT_EQ(tell({.cancels = 1}), "1");
   restart_both();
   members_.cluster = cluster_version::newest;
+  EXPECT_EQ(tell({.cancels = 1}), "1");
   tell({.runs = 2, .cancels = 2});
   tell({.cancels = 3});
   EXPECT_EQ(notes(), "1 stopped;2 stopped;3 unrun;");

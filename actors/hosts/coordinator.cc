@@ -103,7 +103,7 @@ void coordinator::wake_leaders_if(const std::function<bool(const replica_ref&)>&
 void coordinator::update_pace() {
   const auto longest =
       std::max(host_.load.heartbeat_interval(), pulses_.longest_heartbeat_interval());
-  host_.load.pace.update(longest, pulses_.has_unpaced_host(), now());
+  host_.load.pace.update(longest, now());
 }
 
 // A group that sleeps may now be able to raise its cluster version.

@@ -7,7 +7,6 @@
 #include "actors/hosts/routing.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/protocol/messages/patience.h"
-#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/server/peer_table.h"
 #include "storage/engine_check.h"
 #include "storage/groups/group_storage.h"
@@ -51,11 +50,6 @@ absl::Status check_end_is_own(const proto::Group& next, const host_survey& found
             " from two clusters that were set up with the same addresses; stop the outdated host"));
   }
   return absl::OkStatus();
-}
-
-// A host without records knows only `start`, `stop` and `list`.
-bool has_records(const proto::HostReply& reply) {
-  return wire::proven_version(reply) >= cluster_version::host_records;
 }
 
 }  // namespace
@@ -168,7 +162,7 @@ absl::Status group_admin::remember(node_id host, uint64_t incarnation) {
   request.mutable_remember()->set_id(host.value);
   request.mutable_remember()->set_incarnation(incarnation);
   for (const auto& [other, reply] : look_for("").replies)
-    if (other != host && has_records(reply)) TROUPE_TRY(order(other, request));
+    if (other != host) TROUPE_TRY(order(other, request));
   return absl::OkStatus();
 }
 
@@ -223,8 +217,7 @@ absl::Status group_admin::reserve_name(const proto::Group& group, const host_sur
   proto::HostRequest request;
   *request.mutable_reserve() = group;
   for (const auto host : found.cluster())
-    if (found.has_answered(host) && has_records(found.replies.at(host)))
-      TROUPE_TRY(order_once(host, request));
+    if (found.has_answered(host)) TROUPE_TRY(order_once(host, request));
   return absl::OkStatus();
 }
 
@@ -280,8 +273,7 @@ absl::Status group_admin::order_founders(const proto::HostRequest& request,
   return absl::OkStatus();
 }
 
-// After the founders have accepted the group, so that a wrong kind takes no name. A host without
-// records keeps no names, and is no witness either.
+// After the founders have accepted the group, so that a wrong kind takes no name.
 absl::Status group_admin::take_name(const proto::Group& group, const host_survey& found) {
   const auto first = from_proto(group.first()).value_or(core::membership());
   const auto cluster = found.cluster();
@@ -289,8 +281,8 @@ absl::Status group_admin::take_name(const proto::Group& group, const host_survey
   *request.mutable_note() = group;
   std::set<node_id> knowing;
   for (const auto& [host, reply] : found.replies) {
-    const bool needs_note = cluster.contains(host) && has_records(reply) &&
-                            found.at(host) == nullptr && !first.contains(host);
+    const bool needs_note =
+        cluster.contains(host) && found.at(host) == nullptr && !first.contains(host);
     if (!needs_note || order_once(host, request).ok()) knowing.insert(host);
   }
   if (cluster.empty() || found.is_majority_of_cluster(knowing)) return absl::OkStatus();

@@ -28,8 +28,7 @@ bool has_files(const replica_info* r) { return r != nullptr && !r->group().erase
 bool group_wishes::ask_if_planner_takes_wishes() {
   if (!are_hosts_managed_) return false;
   hosts_ = admin_.look_for(system_group);
-  const auto* list = hosts_.bootstrapped();
-  return list != nullptr && members_in(*list).version() >= version_with_wishes;
+  return hosts_.bootstrapped() != nullptr;
 }
 
 absl::Status group_wishes::check_target(node_id host, const std::string& kind) const {
@@ -141,7 +140,7 @@ absl::Status group_wishes::move(const std::string& name, node_id from, node_id t
 
 absl::Status group_wishes::unpin(const std::string& name) {
   if (!ask_if_planner_takes_wishes())
-    return absl::FailedPreconditionError("only managed hosts of cluster version 5 pin groups");
+    return absl::FailedPreconditionError("only managed hosts pin groups");
   TROUPE_TRY_LET(const auto leader, admin_.find_leader(name));
   return record(wish_for(leader.second.group()));
 }

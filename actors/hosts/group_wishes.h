@@ -1,7 +1,7 @@
 // An operator's changes of groups. On managed hosts each is recorded as a wish in the system group,
 // and the call waits until the planner has carried it out. After kUnavailable the planner goes on.
 //
-// Without management, or before cluster version 5, group_admin makes the change itself.
+// Without management, group_admin makes the change itself.
 #pragma once
 
 #include <functional>

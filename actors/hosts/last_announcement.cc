@@ -16,11 +16,7 @@ std::string what_new_host_awaits(const proto::Announcement& news, node_id id,
                                  uint64_t incarnation) {
   const auto own = std::ranges::find(news.hosts(), id.value, &announced_host::id);
   if (own == news.hosts().end() || own->state() != "up") return unseen_by_planner;
-  if (own->has_awaits())
-    return own->incarnation() == incarnation ? own->awaits() : unseen_by_planner;
-  // A planner of release 0.5.0 tells only whether it has work.
-  if (!news.stuck().empty()) return news.stuck(0).why();
-  return news.running().empty() && news.waiting() == 0 ? "" : "replicas are moving";
+  return own->has_awaits() && own->incarnation() == incarnation ? own->awaits() : unseen_by_planner;
 }
 
 }  // namespace

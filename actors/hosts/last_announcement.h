@@ -13,8 +13,6 @@ namespace troupe {
 
 // The system group, whose leader's host runs the planner.
 inline constexpr char system_group[] = "troupe.hosts", system_kind[] = "troupe::hosts";
-// From this version of the system group on, its cluster map has groups.
-inline constexpr auto version_with_wishes = cluster_version::outcomes;
 
 class last_announcement {
  public:

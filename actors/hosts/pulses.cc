@@ -7,7 +7,8 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/host_survey.h"
-#include "actors/protocol/messages/released_wire.h"
+#include "actors/protocol/messages/version.h"
+#include "actors/protocol/messages/wire_vocabulary.h"
 #include "caf/send.hpp"
 #include "proto/trace.h"
 #include "troupe/proto/host.pb.h"
@@ -53,12 +54,6 @@ duration pulses::longest_heartbeat_interval() const {
   for (const auto& [id, host] : others_)
     if (table_.is_up(id)) longest = std::max(longest, host.heartbeat_interval);
   return longest;
-}
-
-bool pulses::has_unpaced_host() const {
-  return std::ranges::any_of(others_, [this](const auto& other) {
-    return table_.is_up(other.first) && other.second.version < cluster_version::paced_heartbeats;
-  });
 }
 
 bool pulses::publish_versions() {
@@ -159,25 +154,30 @@ void pulses::note_round_trip(other_host& host, duration took) {
   late_ |= took > *host.round_trip + table_.period();
 }
 
-// Returns false if the answer comes from another cluster. That is logged once for each run of the
-// other host, and not at every pulse.
-bool pulses::adopt_cluster_or_warn(const std::string& address, const proto::PulseReply& reply) {
+// Returns false if the answer comes from another cluster, or from a release that is too old. That
+// is logged once for each run of the other host, and not at every pulse.
+bool pulses::accept_or_warn(const std::string& address, const proto::PulseReply& reply) {
   const node_id from(reply.from());
+  const auto refuse = [&](const char* why) {
+    if (std::exchange(others_[from].refused_run, reply.run()) != reply.run())
+      TROUPE_EVENT(warn) << "host " << from << " " << why;
+    return false;
+  };
+  if (wire::version_of(reply.cluster_version()) < cluster_version::oldest_peer)
+    return refuse(too_old_release);
   if (identity_.opts_in() || identity_.is_named(from, address))
     identity_.adopt(reply.cluster_map_id());
-  const bool is_own = !identity_.is_foreign(reply.cluster_map_id());
-  if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
-    TROUPE_EVENT(warn) << "host " << from
-                       << " belongs to another cluster, and counts as down; to add it, start it "
-                          "with an empty directory and `join`";
-  return is_own;
+  return !identity_.is_foreign(reply.cluster_map_id()) ||
+         refuse(
+             "belongs to another cluster, and counts as down; to add it, start it with an empty "
+             "directory and `join`");
 }
 
 void pulses::on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
                       instant asked) {
   const node_id from(reply.from());
   auto& host = others_[from];
-  if (!adopt_cluster_or_warn(address, reply)) return;
+  if (!accept_or_warn(address, reply)) return;
   const bool is_from_copy = answers_elsewhere(from, address) && reply.run() != host.run;
   if (is_from_copy) return;
   const bool is_list_known = reply.run() == host.run && reply.epoch() == host.epoch;
@@ -195,7 +195,7 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
   // A host that lacks a worker would give the shard back.
   host.takes_leaderships = reply.takes_leaderships() && missing.empty();
   host.has_slow_disk = reply.has_slow_disk();
-  host.version = wire::proven_version(reply);
+  host.version = wire::version_of(reply.cluster_version());
   host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
   host.run = reply.run();
   host.epoch = reply.epoch();

@@ -59,9 +59,8 @@ class pulses {
   bool is_listed(group_id group, leader_id leader) const;
   // How many groups each host leads, for the hosts that are up and accept more leaderships.
   std::map<node_id, size_t> leadership_counts(bool with_slow_disks) const;
-  // These two consider only the hosts that are up. They set the pace in heartbeat_pace.h.
+  // Of the hosts that are up. It sets the pace in heartbeat_pace.h.
   duration longest_heartbeat_interval() const;
-  bool has_unpaced_host() const;
   // As pulse_table::set_versions.
   bool publish_versions();
 
@@ -71,7 +70,7 @@ class pulses {
     bool takes_leaderships = false, has_slow_disk = false;
     std::string address;  // at which it answers
     uint64_t run = 0, epoch = 0, catalog_version = 0;
-    uint64_t foreign_run = 0;            // the last run that was logged as foreign
+    uint64_t refused_run = 0;            // the last run that was logged as foreign or too old
     instant asked = instant::min();      // when the last answered pulse was sent
     std::optional<duration> round_trip;  // without load
     duration heartbeat_interval{0};
@@ -87,7 +86,7 @@ class pulses {
   void send_to(const host_links::link& to, duration timeout);
   void note_round_trip(other_host& host, duration took);
   admin_reply refuse_stranger(node_id id, const std::string& address);
-  bool adopt_cluster_or_warn(const std::string& address, const proto::PulseReply& reply);
+  bool accept_or_warn(const std::string& address, const proto::PulseReply& reply);
   bool answers_elsewhere(node_id id, const std::string& address) const;
   void on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
                 instant asked);

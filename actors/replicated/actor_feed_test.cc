@@ -1,10 +1,10 @@
-#include "actors/replicated/actor_feed.h"
+#include "actors/programs/actor_feed.h"
 
 #include <algorithm>
 #include <random>
 
+#include "actors/programs/typed_front.h"
 #include "actors/replicated/cluster_fixture.h"
-#include "actors/replicated/typed_front.h"
 
 namespace feeding {
 

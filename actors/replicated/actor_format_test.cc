@@ -1,8 +1,8 @@
 // Members and clients whose programs differ.
-#include "actors/replicated/agreement/actor_format.h"
+#include "actors/programs/agreement/actor_format.h"
 
+#include "actors/programs/typed_front.h"
 #include "actors/replicated/cluster_fixture.h"
-#include "actors/replicated/typed_front.h"
 
 namespace versions {
 

@@ -3,13 +3,13 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/programs/actor_snapshot.h"
+#include "actors/programs/agreement/actor_format.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/effects/held_page.h"
 #include "actors/protocol/messages/errors.h"
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/actor_snapshot.h"
-#include "actors/replicated/agreement/actor_format.h"
-#include "actors/replicated/effects/held_page.h"
 #include "actors/replicated/typed_state.h"
-#include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -232,10 +232,9 @@ std::string actor_machine::answer_own(const own_entry& entry) {
   if (const auto* outputs = entry.as<own_request::outputs>())
     return result_with(agenda_.outputs_after(outputs->after_id));
   if (const auto* held = entry.as<own_request::held_work>())
-    return result_with(held_page_of_actor(agenda_, held->after_id));
+    return result_with(held_timers_and_deliveries(agenda_, held->after_id));
   if (entry.is<own_request::news>())
     return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
-  if (entry.is<own_request::failures>()) return result_with(entity_failures());
   return library_machine::answer_own(entry);
 }
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/replicated/library_machine.h"
+#include "actors/programs/library_machine.h"
 
 namespace troupe {
 
@@ -29,10 +29,13 @@ class actor_machine : public library_machine {
   log_time due() const override;
 
  protected:
-  std::string answer_own(const own_entry& entry) override;
+  actor_machine(std::unique_ptr<erased_state> state, borrowed library)
+      : library_machine(library), state_(std::move(state)), is_group_(false) {}
+
   erased_state& state() const { return *state_; }
 
  private:
+  std::string answer_own(const own_entry& entry) override;
   void apply_request(const message_entry& entry) override { handle_request(entry); }
   void apply_own(const own_entry& entry) override;
   bool read(const message_entry& entry, std::string& result) const override {

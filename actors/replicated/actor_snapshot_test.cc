@@ -1,10 +1,10 @@
-#include "actors/replicated/actor_snapshot.h"
+#include "actors/programs/actor_snapshot.h"
 
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
+#include "actors/programs/description/own_request.h"
 #include "actors/protocol/state/bytes_source.h"
-#include "actors/replicated/types/own_request.h"
 #include "actors/replicated_actor.h"
 
 // Debian 13's Abseil deprecates the only HexStringToBytes that Debian 12's has.

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/programs/sessions/front.h"
 #include "actors/replicated.h"
-#include "actors/replicated/sessions/front.h"
 
 namespace troupe::untyped {
 

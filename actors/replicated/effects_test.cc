@@ -1,12 +1,12 @@
 // Time, outputs, calls and clients. testing/bank has them under faults.
-#include "actors/replicated/effects/effects.h"
+#include "actors/programs/effects/effects.h"
 
 #include <numeric>
 
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/sessions/reply_queue.h"
 #include "actors/protocol/state/machine_steps.h"
 #include "actors/replicated/cluster_fixture.h"
-#include "actors/replicated/sessions/reply_queue.h"
-#include "actors/replicated/types/own_request.h"
 
 namespace office {
 

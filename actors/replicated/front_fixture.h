@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "actors/exactly_once.h"
+#include "actors/programs/sessions/front.h"
 #include "actors/protocol/handle/raft_fixture.h"
-#include "actors/replicated/sessions/front.h"
 
 namespace troupe {
 

@@ -1,5 +1,5 @@
 // Which handler a message reaches. tools/package/mistakes has the programs that must not compile.
-#include "actors/replicated/handler.h"
+#include "actors/programs/handler.h"
 
 #include <gtest/gtest.h>
 

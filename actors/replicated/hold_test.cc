@@ -8,10 +8,10 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/effects/held_page.h"
 #include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated.h"
-#include "actors/replicated/effects/held_page.h"
-#include "actors/replicated/types/own_request.h"
 
 namespace holding {
 

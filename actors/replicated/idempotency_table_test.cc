@@ -1,4 +1,4 @@
-#include "actors/replicated/idempotency_table.h"
+#include "actors/programs/idempotency_table.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // A handle that adds an idempotency key to each request.
 #include <utility>
 
-#include "actors/replicated/sessions/idempotent_message.h"
+#include "actors/programs/sessions/idempotent_message.h"
 #include "actors/replicated_actor.h"
 #include "actors/runtime/compat/proxy.h"
 #include "caf/actor_cast.hpp"

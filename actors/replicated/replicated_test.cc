@@ -1,10 +1,10 @@
 // Replicated actors in virtual time. testing/bank has them under faults.
 #include "actors/replicated.h"
 
+#include "actors/programs/sessions/front.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/replicated/actor_machine.h"
 #include "actors/replicated/protobuf.h"
-#include "actors/replicated/sessions/front.h"
 #include "troupe/proto/wire.pb.h"
 
 namespace shop {

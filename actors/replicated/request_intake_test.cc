@@ -1,5 +1,5 @@
 // How requests get from their senders' threads to a front, in virtual time.
-#include "actors/replicated/sessions/request_intake.h"
+#include "actors/programs/sessions/request_intake.h"
 
 #include "actors/replicated/front_fixture.h"
 

@@ -1,4 +1,4 @@
-#include "actors/replicated/served_clock.h"
+#include "actors/programs/served_clock.h"
 
 #include <chrono>
 #include <cstdint>
@@ -6,10 +6,10 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/programs/description/own_request.h"
 #include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/replicated/cluster_fixture.h"
-#include "actors/replicated/types/codec.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/types/codec.h"
 #include "proto/ids.h"
 
 namespace serving {

@@ -9,11 +9,11 @@
 
 #include <caf/typed_actor.hpp>
 
+#include "../programs/description_builder.h"
+#include "../programs/handler.h"
+#include "../programs/response_maker.h"
+#include "../programs/struct_check.h"
 #include "../runtime/compat/inspect_std.h"
-#include "description_builder.h"
-#include "handler.h"
-#include "response_maker.h"
-#include "struct_check.h"
 
 namespace troupe {
 

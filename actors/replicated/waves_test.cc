@@ -1,8 +1,8 @@
 // A front of several groups, in virtual time, with callers that move from shard to shard.
 #include <random>
 
+#include "actors/programs/sessions/wave_pacer.h"
 #include "actors/replicated/front_fixture.h"
-#include "actors/replicated/sessions/wave_pacer.h"
 
 namespace troupe {
 namespace {

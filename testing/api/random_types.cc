@@ -11,8 +11,8 @@
 #include <set>
 
 #include "actors/operations/api/api_port.h"
+#include "actors/programs/api/json_message.h"
 #include "actors/replicated.h"
-#include "actors/replicated/api/json_message.h"
 
 namespace troupe {
 namespace {

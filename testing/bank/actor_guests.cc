@@ -2,9 +2,10 @@
 
 #include "actors/command_format.h"
 #include "actors/entities/handle/key_router.h"
+#include "actors/entities/handle_description.h"
 #include "actors/exactly_once.h"
+#include "actors/programs/typed_front.h"
 #include "actors/replicated/actor_machine.h"
-#include "actors/replicated/typed_front.h"
 #include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
@@ -96,7 +97,8 @@ caf::actor actor_guests::open_entities(const std::vector<std::vector<peer_actor>
                                        const actor_description& of_client) {
   auto o = next_front_options(of_client);
   for (const auto& servers : shards) o.groups.emplace_back(servers, nullptr);
-  return keep(entity_detail::route_by_key(system(), std::move(o), nullptr, of_client.feed));
+  return keep(entity_detail::route_by_key(system(), std::move(o), nullptr,
+                                          entity_detail::feed_of_handle(of_client)));
 }
 
 void actor_guests::attend_new_replicas() {

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/programs/description/actor_description.h"
+#include "actors/programs/sessions/front.h"
 #include "actors/raft.h"
-#include "actors/replicated/sessions/front.h"
-#include "actors/replicated/types/actor_description.h"
 #include "testing/redis/later.h"
 #include "testing/simulator/cluster/cluster.h"
 #include "testing/simulator/guests.h"

@@ -10,9 +10,9 @@
 #include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
 #include "actors/entities/program/shard_requests.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/effects/couriers.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/effects/call_courier.h"
+#include "actors/replicated/couriers.h"
 #include "proto/trace.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/bank/backlog_program.h"
@@ -369,7 +369,9 @@ class backlog_guests final : public actor_guests, backlog::observer {
         bytes_of({entity_detail::for_shard(entity_detail::shard_request::set_aside_calls)}),
         answers);
     return std::ranges::any_of(answers, [](std::string_view answer) {
-      return value_in_result<entity_failures>(answer).value_or(entity_failures()).count > 0;
+      return value_in_result<entity_detail::entity_failures>(answer)
+                 .value_or(entity_detail::entity_failures())
+                 .count > 0;
     });
   }
 

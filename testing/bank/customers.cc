@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/replicated/effects/couriers.h"
+#include "actors/replicated/couriers.h"
 #include "actors/replicated_actor.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/simulator/cluster/scenario.h"

@@ -12,7 +12,7 @@
 namespace troupe::sim {
 
 std::shared_ptr<machine> machine_with_sessions(const actor_description& program) {
-  if (program.is_shard) return exactly_once(entity_detail::machine_of_all_keys(program));
+  if (program.logs_outcomes) return exactly_once(entity_detail::machine_of_all_keys(program));
   return exactly_once(std::make_shared<actor_machine>(program.make_state()));
 }
 

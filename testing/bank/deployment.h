@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "actors/replicated/types/actor_description.h"
+#include "actors/programs/description/actor_description.h"
 #include "testing/simulator/cluster/cluster.h"
 
 namespace troupe::sim {

@@ -33,11 +33,13 @@ std::shared_ptr<machine> entity_stores::make_machine(const actor_description& sh
   constexpr std::array failure_rates{0.0005, 0.005, 0.02, 0.1};
   // These leave the cache of a shard room for 2, 10 and 300 small records.
   constexpr std::array memories{KiB(8), KiB(32), MiB(1)};
-  const auto host = std::make_shared<entity_detail::shard_accounting>(*shard.shard);
+  const auto host =
+      std::make_shared<entity_detail::shard_accounting>(entity_detail::program_of_shard(shard));
   if (chance_.chance(0.7)) {
     const auto disk = std::make_shared<entity_detail::fake_disk>();
     disk->fails = [this, rate = chance_.one_of(failure_rates)] { return fails(rate); };
-    host->memory.use_disk(disk, shard.shard->shard_count(), chance_.one_of(memories));
+    host->memory.use_disk(disk, entity_detail::program_of_shard(shard).shard_count(),
+                          chance_.one_of(memories));
     // Such a limit would also refuse timers and calls.
     host->memory.add(/*records=*/0, /*others=*/-(int64_t{1} << 40));
   }

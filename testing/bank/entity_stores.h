@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "actors/replicated/types/actor_description.h"
+#include "actors/programs/description/actor_description.h"
 #include "testing/simulator/cluster/cluster.h"
 #include "testing/simulator/guests.h"
 

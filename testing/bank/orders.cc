@@ -8,9 +8,9 @@
 
 #include "actors/entities/tasks/task_courier.h"
 #include "actors/entities/tasks/task_runner.h"
+#include "actors/programs/effects/call_courier.h"
 #include "actors/protocol/messages/task_messages.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/effects/couriers.h"
+#include "actors/replicated/couriers.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/bank/deployment.h"
 #include "testing/bank/entity_stores.h"
@@ -91,7 +91,7 @@ class buyers final : public actor_guests {
     const auto& board = replica.extension<other_groups_of_host>().workers;
     if (const auto runner = entity_detail::task_runner_of(system(), board))
       caf::anon_send(runner, entity_detail::serve_worker{worker_});
-    attach_task_courier(replica, *release.shard);
+    attach_task_courier(replica, entity_detail::program_of_shard(release));
   }
 
   void change_releases() {

@@ -9,9 +9,9 @@
 #include "actors/entities/tasks/task_courier.h"
 #include "actors/entities/tasks/task_runner.h"
 #include "actors/entities/tasks/task_worker.h"
+#include "actors/programs/effects/call_courier.h"
 #include "actors/protocol/messages/task_messages.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/effects/couriers.h"
+#include "actors/replicated/couriers.h"
 #include "testing/bank/deployment.h"
 #include "testing/bank/entity_stores.h"
 #include "testing/bank/payment_programs.h"
@@ -105,7 +105,7 @@ class payers final : public actor_guests {
     if (!board) board = side_workers_;
     if (const auto runner = entity_detail::task_runner_of(system(), board))
       caf::anon_send(runner, entity_detail::serve_worker{worker_});
-    attach_task_courier(replica, *release.shard);
+    attach_task_courier(replica, entity_detail::program_of_shard(release));
   }
 
   void approve(caf::event_based_actor* worker, const std::string& id, const payments::approve& t) {

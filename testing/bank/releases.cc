@@ -2,11 +2,11 @@
 
 #include <array>
 
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/effects/call_courier.h"
+#include "actors/programs/typed_front.h"
 #include "actors/protocol/board/status.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/effects/couriers.h"
-#include "actors/replicated/typed_front.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/replicated/couriers.h"
 #include "proto/trace.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/bank/deployment.h"

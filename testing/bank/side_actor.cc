@@ -2,7 +2,7 @@
 
 #include "actors/node.h"
 #include "actors/operations/join/new_cluster.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
 #include "caf/send.hpp"
 #include "storage/try.h"
 #include "testing/bank/deployment.h"

@@ -6,8 +6,8 @@
 #include <memory>
 #include <optional>
 
+#include "actors/programs/description/actor_description.h"
 #include "actors/raft.h"
-#include "actors/replicated/types/actor_description.h"
 #include "testing/simulator/cluster/cluster.h"
 
 namespace troupe::sim {

@@ -1,8 +1,8 @@
 #include "testing/bank/side_shards.h"
 
 #include "actors/entities/program/keys.h"
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/effects/couriers.h"
+#include "actors/programs/effects/call_courier.h"
+#include "actors/replicated/couriers.h"
 #include "storage/try.h"
 
 namespace troupe::sim {

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "actors/replicated/effects/call_courier.h"
-#include "actors/replicated/effects/couriers.h"
+#include "actors/programs/effects/call_courier.h"
+#include "actors/replicated/couriers.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/simulator/cluster/scenario.h"
 #include "tools/examples/branches.h"

@@ -1,13 +1,13 @@
 // The messages, descriptions and snapshots of replicated actors, which clients and nodes send.
-#include "actors/replicated/types/codec.h"
+#include "actors/types/codec.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 
-#include "actors/replicated/json/json.h"
-#include "actors/replicated/types/conversion.h"
-#include "actors/replicated/types/describe.h"
+#include "actors/types/conversion.h"
+#include "actors/types/describe.h"
+#include "actors/types/json/json.h"
 #include "testing/fuzz/fuzz.h"
 
 namespace troupe::fuzz {

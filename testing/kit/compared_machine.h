@@ -54,6 +54,7 @@ class compared_machine final : public machine {
     inner_->query(question, results);
   }
   version_range supported_versions() const override { return inner_->supported_versions(); }
+  machine_version oldest_served_version() const override { return inner_->oldest_served_version(); }
   void set_version(machine_version now) override { inner_->set_version(now); }
   void migrate(machine_version to) override { inner_->migrate(to); }
   void set_membership(const log_id& at, const core::membership& members) override {

@@ -14,17 +14,17 @@ def _swap(expression, wrong):
 
 _ACCEPTOR = "actors/core/acceptor.cc"
 _CANDIDACY = "actors/core/candidacy.cc"
-_DEDUPLICATOR = "actors/replicated/sessions/deduplicator.cc"
+_DEDUPLICATOR = "actors/programs/sessions/deduplicator.cc"
 _ENTITY_WRITE = "actors/entities/replica/entity_write.cc"
 _FOUNDING = "actors/core/founding.cc"
 _LEADERSHIP = "actors/core/leadership.cc"
 _LEASE_RULES = "actors/core/lease_rules.cc"
 _MEMBERSHIP_FILE = "actors/core/membership.cc"
 _PLANNER = "actors/hosts/placement/planner.cc"
-_RETRY_RULES = "actors/replicated/sessions/retry_rules.cc"
+_RETRY_RULES = "actors/programs/sessions/retry_rules.cc"
 _SHARD_STORE = "actors/entities/replica/shard_store.cc"
 _SEGMENT = "storage/durable/segment.cc"
-_SESSION_TABLE = "actors/replicated/sessions/session_table.cc"
+_SESSION_TABLE = "actors/programs/sessions/session_table.cc"
 _SLEEP = "actors/core/sleep.cc"
 _TIMEKEEPER = "actors/core/timekeeper.cc"
 _VOTE_FILE = "storage/durable/vote_file.cc"
@@ -537,15 +537,8 @@ _TIME = [
         name = "seal_before_a_quorums_clocks_are_known",
         why = "The time jumps later, and what was just written expires early.",
         file = _TIMEKEEPER,
-        edits = [("return knows_quorum_clocks_;", "return BUG || knows_quorum_clocks_;")],
+        edits = [("due_(o.clock.runs() ? 1 : 0) {}", "due_(o.clock.runs() ? 1 : 0) { knows_quorum_clocks_ = BUG; }")],
         checks = {"core": "timekeeper_test.no_command_is_sealed_until_the_clocks_of_a_quorum_are_known"},
-    ),
-    dict(
-        name = "write_a_time_beside_an_older_member",
-        why = "That member cannot read the batch.",
-        file = _TIMEKEEPER,
-        edits = [_swap("member_without_time()", "node_id()")],
-        checks = {"core": "timekeeper_test.a_log_gets_no_time_while_a_member_may_be_too_old_to_read_one"},
     ),
     dict(
         name = "lose_the_time_of_a_suspension",
@@ -905,8 +898,8 @@ _RELEASES = [
     dict(
         name = "decide_no_types",
         why = "A member with a faulty release keeps the others from taking a write.",
-        file = "actors/replicated/agreement/type_agreement.cc",
-        edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!agreed_ && !may_decide_first) return false;", "if (agreed_ || !others_.empty()) return false;")],
+        file = "actors/programs/agreement/type_agreement.cc",
+        edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!agreed_ && !has_all_ && !own_->logs_outcomes) return false;", "if (agreed_ || !others_.empty()) return false;")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(
@@ -926,7 +919,7 @@ _RELEASES = [
     dict(
         name = "accept_a_program_that_lacks_an_agreed_type",
         why = "A renamed timer passes the rolling upgrade.",
-        file = "actors/replicated/types/agreed_types.cc",
+        file = "actors/programs/description/agreed_types.cc",
         edits = [
             _before("if (program.is_other_than(agreed.types))", "return program.can_read(agreed.types);"),
             _before("if (!is_listed)", "return absl::OkStatus();"),
@@ -950,35 +943,35 @@ _RELEASES = [
     dict(
         name = "log_a_message_without_its_missing_fields",
         why = "Each member fills in its own initial value.",
-        file = "actors/replicated/agreement/envelope_plan.cc",
+        file = "actors/programs/agreement/envelope_plan.cc",
         edits = [_swap("codec::conversion::purpose::logged", "codec::conversion::purpose::stored")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(
         name = "keep_the_identity_after_a_restore",
         why = "The target takes new calls for repeats.",
-        file = "actors/replicated/library_machine.cc",
+        file = "actors/programs/library_machine.cc",
         edits = [_before("context_.founding = 0;", "agenda_.lives().continue_life();")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(
         name = "wait_for_a_result_that_cannot_be_read",
         why = "The call never gets a response.",
-        file = "actors/replicated/effects/call_courier.cc",
+        file = "actors/programs/effects/call_courier.cc",
         edits = [_before("auto entry = own.ok() ?", "if (!own.ok()) return std::nullopt;")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(
         name = "keep_the_stall_of_calls_that_have_failed",
         why = "Health stays degraded although nothing waits.",
-        file = "actors/replicated/effects/call_courier.cc",
+        file = "actors/programs/effects/call_courier.cc",
         edits = [_skip("loop_.on_idle(target);")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(
         name = "ignore_a_new_life_at_a_client",
         why = "The holder of a lock is not told that it is gone.",
-        file = "actors/replicated/effects/client_agent.cc",
+        file = "actors/programs/effects/client_agent.cc",
         edits = [_swap("life != 0 && life_ != 0 && life != life_", "false")],
         checks = {"releases": "releases_test.*"},
     ),

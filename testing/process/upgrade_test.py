@@ -3,8 +3,11 @@ over from each other, under load, and lose nothing. TROUPE_OLDER names a directo
 `node` and `ctl`."""
 
 import contextlib
+import json
 import os
+import pathlib
 import subprocess
+import tarfile
 import threading
 import time
 import unittest
@@ -140,6 +143,53 @@ class UpgradeTest(unittest.TestCase):
         stop.set()
         running.finish()
         load.check_writes(self, self.cluster, running.writers)
+
+
+class OldDataTest(unittest.TestCase):
+    """The older program spreads each release's data over three nodes, and keeps its versions."""
+
+    def older_cluster_on(self, archive: pathlib.Path) -> list[nodes.Node]:
+        first = nodes.member(self, 1, f'--join=127.0.0.1:{nodes.free_ports()}')
+        with tarfile.open(archive) as files:
+            files.extractall(first.directory)
+        first.flags.append(f'--data_dir={first.directory}/memory')
+        cluster = [first, nodes.joining(self, 2, first), nodes.joining(self, 3, first)]
+        for node in cluster:
+            node.program = f'{OLDER}/node'
+            node.flags += ['--http_address=', MANUAL]
+            node.start()
+        nodes.await_registration(cluster, nodes.Node.status)
+        nodes.await_until('all vote',
+                          lambda: ctl.members(first)['configs'] == ['majority(1,2,3)'])
+        return cluster
+
+    def check_with_a_member_down(self, archive: pathlib.Path) -> None:
+        cluster = self.older_cluster_on(archive)
+        first, second, late = cluster
+        replies = json.loads(pathlib.Path(first.directory, 'memory/replies.json').read_text())
+        for node in cluster:
+            node.kill()
+            node.program = nodes.NODE
+        first.launch()
+        second.start()
+        first.await_ready()
+        self.assertEqual(first.call('INCR', 'runs'), 1)
+        late.start()
+        self.assertEqual(late.call('INCR', 'runs'), 2)
+        for node in cluster:
+            for words, reply in replies:
+                self.assertEqual(node.call(*words), reply, words)
+        nodes.await_until('the digests are equal',
+                          lambda: ctl.run(first.raft_port, 'check')[1].startswith('equal'))
+        for node in cluster:
+            node.discard()
+
+    def test_two_of_three_members_serve_it(self) -> None:
+        archives = sorted(pathlib.Path('testing/released/data').glob('*.0.tar.xz'))
+        self.assertGreaterEqual(len(archives), 7)
+        for archive in archives:
+            with self.subTest(archive.name):
+                self.check_with_a_member_down(archive)
 
 
 if __name__ == '__main__':

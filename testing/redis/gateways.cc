@@ -20,11 +20,7 @@ gateways::door gateways::connect(node_id to, connection::listener told) {
     o.at.port = port;
     o.protected_mode = false;  // the simulated clients are not on loopback
     o.deadline = deadline + slow_;
-    o.retries = {retries_, to.value << 32 | node.incarnation,
-                 [board = std::weak_ptr(nodes_.handle_of(to).board())] {
-                   const auto alive = board.lock();
-                   return alive && alive->get().machine.version >= kv::version_1;
-                 }};
+    o.retries = {retries_, to.value << 32 | node.incarnation};
     o.invited = invited_.at(to).invited;
     o.memory = invited_.at(to).gauge;
     o.machine_services.feed = invited_.at(to).feed;

@@ -43,6 +43,7 @@ class twin final : public machine {
     real_.set_time(now);
   }
   version_range supported_versions() const override { return real_.supported_versions(); }
+  machine_version oldest_served_version() const override { return real_.oldest_served_version(); }
   void set_version(machine_version now) override { real_.set_version(now); }
   log_time due() const override { return real_.due(); }
   void set_clock(log_time now) override { real_.set_clock(now); }

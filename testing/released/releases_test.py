@@ -10,6 +10,7 @@ import unittest
 from testing.process import nodes
 
 HERE = 'testing/released'
+LAST_RELEASED_VERSION = 6  # cluster_version::oldest_peer
 
 
 class Case(unittest.TestCase):
@@ -56,15 +57,21 @@ class StoredData(Case):
             self.assertIn(magic, snapshot.read_bytes())
 
     def check_node(self, data, machine):
-        """It replies as the release did, takes a write, and has both after a restart."""
+        """It replies as the release did, takes a write, and has both after a restart.
+
+        The first run upgrades manually, so it keeps the versions of the last release.
+        """
         node = nodes.one_node(self)
-        node.flags += [f'--data_dir={data}', f'--machine={machine}']
+        flags = [*node.flags, f'--data_dir={data}', f'--machine={machine}']
         founding_ids = {json.loads(file.read_text()) for file in data.glob('founding_id.json')}
-        for run in 1, 2:
+        for run, auto_upgrade in (1, 'false'), (2, 'true'):
+            node.flags = [*flags, f'--auto_upgrade={auto_upgrade}']
             node.start()
             for words, reply in json.loads((data / 'replies.json').read_text()):
                 self.assertEqual(node.call(*words), reply, words)
             self.assertEqual(node.call('INCR', 'runs'), run)
+            if run == 1:
+                self.assertEqual(node.status()['cluster_version'], LAST_RELEASED_VERSION)
             nodes.await_until('the cluster has an id', lambda: 'founding_id' in node.status())
             founding_ids.add(node.status()['founding_id'])
             # A state that did not open would be replaced, and give the same replies.
@@ -186,6 +193,16 @@ class StoredData(Case):
                                      b'cannot_connect_to_node')
             self.assertEqual((shard / 'snapshots/recorder').read_bytes()[:8], b'TROUPEH1')
         self.run_mode('parcels', 'open', data)
+
+    def test_programs_open_their_oldest_data_with_a_manual_upgrade(self):
+        for release, program, name, mode in (('0.3.0', 'ledger', 'actor', 'open-actor'),
+                                             ('0.3.0', 'ledger', 'host', 'open-host'),
+                                             ('0.4.0', 'depot', 'depot', 'open'),
+                                             ('0.5.0', 'parking', 'entities', 'open'),
+                                             ('0.6.0', 'parcels', 'parcels', 'open'),
+                                             ('0.7.0', 'hotel', 'hotel', 'open')):
+            with self.subTest(f'{name} of {release}'):
+                self.run_mode(program, mode, self.unpack(release, name), '--troupe.manual-upgrade')
 
     def test_a_node_of_0_7_0(self):
         self.check_release('0.7.0', b'TROUPEK3')

@@ -94,38 +94,12 @@ TEST(time_test, a_node_that_starts_again_learns_the_time_from_its_voters) {
   EXPECT_LE(std::abs(lag_after_a_write(s)), 50);
 }
 
-// Its version is unknown until it answers.
-TEST(time_test, the_first_command_waits_for_a_member_that_answers_a_little_later) {
+TEST(time_test, the_first_command_has_a_time) {
   stage s({});
   ASSERT_TRUE(s.run_until([&] { return !s.nodes().leading().empty(); }, 10s));
   const auto leader = s.nodes().leading().front();
-  const auto written = s.write(leader);
-  EXPECT_EQ(written.code, raft_errc::none);
-  EXPECT_EQ(written.older, node_id());
-}
-
-// It could not read a batch that has a time. So the client hears who stands in the way.
-TEST(time_test, the_log_has_no_time_while_a_member_is_of_an_older_version) {
-  stage s({});
-  const node_id old(3);
-  s.net().make_older(old);
-  auto leader = s.await_leader();
-  if (leader == old) {
-    EXPECT_EQ(s.admin(leader, transfer{node_id(1)}).code, raft_errc::none);
-    leader = s.await_leader();
-  }
-  s.run_for(1s);
-  EXPECT_EQ(s.write(leader).older, old);
-  EXPECT_EQ(s.nodes().machine_of(leader).time(), log_time());
-  s.net().upgrade(old);
-  s.run_for(1s);
-  EXPECT_EQ(s.write(leader).older, node_id());
-  const auto began = s.nodes().machine_of(leader).time();
-  EXPECT_GT(began, log_time());
-  s.net().make_older(old);
-  s.nodes().kill(leader);
-  EXPECT_TRUE(s.write_somewhere(10s));
-  EXPECT_GT(s.nodes().machine_of(s.await_leader()).time(), began) << "once begun, it goes on";
+  EXPECT_EQ(s.write(leader).code, raft_errc::none);
+  EXPECT_GT(s.nodes().machine_of(leader).time(), log_time());
 }
 
 // All nodes are down for an hour.

@@ -196,7 +196,7 @@ class simulation {
     run_until(scheduler_.now() + scenario_.trouble, [] { return false; });
   }
 
-  // Guests need the time and the newest machine version. Both may wait until a leader has heard
+  // Guests need the time and the newest machine version, which may wait until a leader has heard
   // every member.
   bool awaits_all_members(node_id leader) {
     const auto machine = cluster_.at(leader).find(cluster_.main().id)->handle().metrics().machine;

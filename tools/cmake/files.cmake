@@ -63,8 +63,8 @@ set(troupe_library_units
   "actors/entities/program/keys.cc
     actors/entities/program/row_keys.cc
     actors/entities/program/shard_program.cc"
-  "actors/entities/release_0_5/request_effects.cc
-    actors/entities/release_0_5/request_machine.cc
+  "actors/entities/release_0_5/replaying_shard.cc
+    actors/entities/release_0_5/request_effects.cc
     actors/entities/release_0_5/request_state.cc"
   "actors/entities/replica/agenda_index.cc
     actors/entities/replica/change_index.cc
@@ -229,6 +229,64 @@ set(troupe_library_units
     actors/operations/start/restore.cc"
   "actors/operations/status/json_text.cc
     actors/operations/status/status_json.cc"
+  "actors/programs/actor_feed.cc
+    actors/programs/actor_snapshot.cc
+    actors/programs/description_builder.cc
+    actors/programs/handler.cc
+    actors/programs/idempotency_table.cc
+    actors/programs/library_machine.cc
+    actors/programs/open_envelope.cc
+    actors/programs/served_clock.cc
+    actors/programs/snapshot_layout.cc
+    actors/programs/typed_front.cc"
+  "actors/programs/agreement/actor_format.cc
+    actors/programs/agreement/command_filter.cc
+    actors/programs/agreement/envelope_plan.cc
+    actors/programs/agreement/message_check.cc
+    actors/programs/agreement/release_review.cc
+    actors/programs/agreement/type_agreement.cc"
+  "actors/programs/api/encoded_front.cc
+    actors/programs/api/http_waiter.cc
+    actors/programs/api/json_message.cc
+    actors/programs/api/other_programs.cc
+    actors/programs/api/public_messages.cc"
+  "actors/programs/description/agreed_types.cc
+    actors/programs/description/entries.cc
+    actors/programs/description/handler_checksum.cc
+    actors/programs/description/initial_values.cc
+    actors/programs/description/own_request.cc
+    actors/programs/description/program_types.cc
+    actors/programs/description/renames.cc
+    actors/programs/description/response.cc
+    actors/programs/description/value_size.cc"
+  "actors/programs/effects/agenda.cc
+    actors/programs/effects/call_courier.cc
+    actors/programs/effects/call_table.cc
+    actors/programs/effects/caller_table.cc
+    actors/programs/effects/client_agent.cc
+    actors/programs/effects/client_table.cc
+    actors/programs/effects/courier.cc
+    actors/programs/effects/delivery_loop.cc
+    actors/programs/effects/held_page.cc
+    actors/programs/effects/job_table.cc
+    actors/programs/effects/timer_format.cc
+    actors/programs/effects/timer_table.cc"
+  "actors/programs/sessions/deduplicator.cc
+    actors/programs/sessions/exactly_once.cc
+    actors/programs/sessions/front.cc
+    actors/programs/sessions/front_session.cc
+    actors/programs/sessions/reply_queue.cc
+    actors/programs/sessions/request_intake.cc
+    actors/programs/sessions/request_queue.cc
+    actors/programs/sessions/retry_rules.cc
+    actors/programs/sessions/session_table.cc
+    actors/programs/sessions/snapshot_section.cc
+    actors/programs/sessions/wave_pacer.cc"
+  "actors/programs/waiting/change_poller.cc
+    actors/programs/waiting/change_ring.cc
+    actors/programs/waiting/read_watcher.cc
+    actors/programs/waiting/waiters.cc
+    actors/programs/waiting/watched_reads.cc"
   "actors/protocol/board/disk_watch.cc
     actors/protocol/board/health.cc
     actors/protocol/board/metrics.cc
@@ -280,7 +338,6 @@ set(troupe_library_units
     actors/protocol/messages/message_name.cc
     actors/protocol/messages/operations.cc
     actors/protocol/messages/placement.cc
-    actors/protocol/messages/released_wire.cc
     actors/protocol/messages/wire.cc
     actors/protocol/messages/wire_admin.cc
     actors/protocol/messages/wire_snapshot.cc"
@@ -304,6 +361,7 @@ set(troupe_library_units
     actors/protocol/server/log_donor.cc
     actors/protocol/server/log_relay.cc
     actors/protocol/server/log_repairer.cc
+    actors/protocol/server/release_guard.cc
     actors/protocol/server/request_router.cc
     actors/protocol/server/requests.cc
     actors/protocol/server/result_comparer.cc
@@ -329,86 +387,11 @@ set(troupe_library_units
     actors/protocol/state/state_cleaner.cc
     actors/protocol/state/state_machine.cc
     actors/protocol/state/subscribers.cc"
-  "actors/replicated/actor_feed.cc
-    actors/replicated/actor_machine.cc
-    actors/replicated/actor_snapshot.cc
-    actors/replicated/description_builder.cc
-    actors/replicated/handler.cc
-    actors/replicated/idempotency_table.cc
+  "actors/replicated/actor_machine.cc
+    actors/replicated/couriers.cc
     actors/replicated/idempotent_handle.cc
-    actors/replicated/library_machine.cc
-    actors/replicated/open_envelope.cc
-    actors/replicated/replicated.cc
-    actors/replicated/served_clock.cc
-    actors/replicated/snapshot_layout.cc
-    actors/replicated/typed_front.cc"
-  "actors/replicated/agreement/actor_format.cc
-    actors/replicated/agreement/command_filter.cc
-    actors/replicated/agreement/envelope_plan.cc
-    actors/replicated/agreement/message_check.cc
-    actors/replicated/agreement/release_review.cc
-    actors/replicated/agreement/type_agreement.cc"
-  "actors/replicated/api/encoded_front.cc
-    actors/replicated/api/http_waiter.cc
-    actors/replicated/api/json_message.cc
-    actors/replicated/api/other_programs.cc
-    actors/replicated/api/public_messages.cc"
-  "actors/replicated/effects/agenda.cc
-    actors/replicated/effects/call_courier.cc
-    actors/replicated/effects/call_table.cc
-    actors/replicated/effects/caller_table.cc
-    actors/replicated/effects/client_agent.cc
-    actors/replicated/effects/client_table.cc
-    actors/replicated/effects/courier.cc
-    actors/replicated/effects/couriers.cc
-    actors/replicated/effects/delivery_loop.cc
-    actors/replicated/effects/held_page.cc
-    actors/replicated/effects/job_table.cc
-    actors/replicated/effects/output_courier.cc
-    actors/replicated/effects/timer_format.cc
-    actors/replicated/effects/timer_table.cc"
-  "actors/replicated/json/from_json.cc
-    actors/replicated/json/json_breaks.cc
-    actors/replicated/json/json_form.cc
-    actors/replicated/json/json_parser.cc
-    actors/replicated/json/json_schema.cc
-    actors/replicated/json/json_time.cc
-    actors/replicated/json/protobuf_json.cc
-    actors/replicated/json/to_json.cc"
-  "actors/replicated/sessions/deduplicator.cc
-    actors/replicated/sessions/exactly_once.cc
-    actors/replicated/sessions/front.cc
-    actors/replicated/sessions/front_session.cc
-    actors/replicated/sessions/reply_queue.cc
-    actors/replicated/sessions/request_intake.cc
-    actors/replicated/sessions/request_queue.cc
-    actors/replicated/sessions/retry_rules.cc
-    actors/replicated/sessions/session_table.cc
-    actors/replicated/sessions/snapshot_section.cc
-    actors/replicated/sessions/wave_pacer.cc"
-  "actors/replicated/types/agreed_types.cc
-    actors/replicated/types/codec.cc
-    actors/replicated/types/conversion.cc
-    actors/replicated/types/describe.cc
-    actors/replicated/types/entries.cc
-    actors/replicated/types/enumerators.cc
-    actors/replicated/types/handler_checksum.cc
-    actors/replicated/types/initial_values.cc
-    actors/replicated/types/inspect_check.cc
-    actors/replicated/types/own_request.cc
-    actors/replicated/types/program_types.cc
-    actors/replicated/types/protobuf_schema.cc
-    actors/replicated/types/renames.cc
-    actors/replicated/types/request_rules.cc
-    actors/replicated/types/response.cc
-    actors/replicated/types/schema.cc
-    actors/replicated/types/value_hash.cc
-    actors/replicated/types/value_size.cc"
-  "actors/replicated/waiting/change_poller.cc
-    actors/replicated/waiting/change_ring.cc
-    actors/replicated/waiting/read_watcher.cc
-    actors/replicated/waiting/waiters.cc
-    actors/replicated/waiting/watched_reads.cc"
+    actors/replicated/output_courier.cc
+    actors/replicated/replicated.cc"
   "actors/runtime/compat/errors.cc
     actors/runtime/compat/io.cc
     actors/runtime/compat/middleman.cc
@@ -424,6 +407,23 @@ set(troupe_library_units
     actors/runtime/tuned_scheduler.cc
     actors/runtime/wakeups.cc
     actors/runtime/workers.cc"
+  "actors/types/codec.cc
+    actors/types/conversion.cc
+    actors/types/describe.cc
+    actors/types/enumerators.cc
+    actors/types/inspect_check.cc
+    actors/types/protobuf_schema.cc
+    actors/types/request_rules.cc
+    actors/types/schema.cc
+    actors/types/value_hash.cc"
+  "actors/types/json/from_json.cc
+    actors/types/json/json_breaks.cc
+    actors/types/json/json_form.cc
+    actors/types/json/json_parser.cc
+    actors/types/json/json_schema.cc
+    actors/types/json/json_time.cc
+    actors/types/json/protobuf_json.cc
+    actors/types/json/to_json.cc"
   "proto/batch.cc
     proto/check.cc
     proto/frames.cc
@@ -700,14 +700,15 @@ set(troupe_headers
   "actors/entities/outside/shard_queries.h"
   "actors/entities/outside/shard_tasks.h"
   "actors/entities/program/attempt_changes.h"
+  "actors/entities/program/entity_options.h"
   "actors/entities/program/keys.h"
   "actors/entities/program/outcome.h"
   "actors/entities/program/row_keys.h"
   "actors/entities/program/shard_messages.h"
   "actors/entities/program/shard_program.h"
   "actors/entities/program/shard_requests.h"
+  "actors/entities/release_0_5/replaying_shard.h"
   "actors/entities/release_0_5/request_effects.h"
-  "actors/entities/release_0_5/request_machine.h"
   "actors/entities/release_0_5/request_state.h"
   "actors/entities/replica/agenda_index.h"
   "actors/entities/replica/attempt_table.h"
@@ -905,6 +906,83 @@ set(troupe_headers
   "actors/operations/status/resident_memory.h"
   "actors/operations/status/status_json.h"
   "actors/otlp/otlp.h"
+  "actors/programs/actor_feed.h"
+  "actors/programs/actor_snapshot.h"
+  "actors/programs/agreement/actor_format.h"
+  "actors/programs/agreement/command_filter.h"
+  "actors/programs/agreement/envelope_plan.h"
+  "actors/programs/agreement/message_check.h"
+  "actors/programs/agreement/release_review.h"
+  "actors/programs/agreement/type_agreement.h"
+  "actors/programs/api/encoded_front.h"
+  "actors/programs/api/http_waiter.h"
+  "actors/programs/api/json_message.h"
+  "actors/programs/api/other_programs.h"
+  "actors/programs/api/public_messages.h"
+  "actors/programs/description/actor_description.h"
+  "actors/programs/description/agreed_types.h"
+  "actors/programs/description/client.h"
+  "actors/programs/description/entries.h"
+  "actors/programs/description/handler_checksum.h"
+  "actors/programs/description/initial_values.h"
+  "actors/programs/description/own_entries.h"
+  "actors/programs/description/own_request.h"
+  "actors/programs/description/program_types.h"
+  "actors/programs/description/renames.h"
+  "actors/programs/description/request_kind.h"
+  "actors/programs/description/response.h"
+  "actors/programs/description/struct_options.h"
+  "actors/programs/description/value_size.h"
+  "actors/programs/description_builder.h"
+  "actors/programs/effects/agenda.h"
+  "actors/programs/effects/call_courier.h"
+  "actors/programs/effects/call_table.h"
+  "actors/programs/effects/caller_table.h"
+  "actors/programs/effects/client_agent.h"
+  "actors/programs/effects/client_table.h"
+  "actors/programs/effects/courier.h"
+  "actors/programs/effects/delivery_loop.h"
+  "actors/programs/effects/effects.h"
+  "actors/programs/effects/held_page.h"
+  "actors/programs/effects/job_table.h"
+  "actors/programs/effects/life_table.h"
+  "actors/programs/effects/news_poller.h"
+  "actors/programs/effects/timer_delay.h"
+  "actors/programs/effects/timer_format.h"
+  "actors/programs/effects/timer_table.h"
+  "actors/programs/handler.h"
+  "actors/programs/idempotency_table.h"
+  "actors/programs/library_machine.h"
+  "actors/programs/library_state.h"
+  "actors/programs/open_envelope.h"
+  "actors/programs/response_maker.h"
+  "actors/programs/served_clock.h"
+  "actors/programs/sessions/bundle.h"
+  "actors/programs/sessions/bundle_pacer.h"
+  "actors/programs/sessions/bundle_wrapper.h"
+  "actors/programs/sessions/deduplicator.h"
+  "actors/programs/sessions/front.h"
+  "actors/programs/sessions/front_options.h"
+  "actors/programs/sessions/front_session.h"
+  "actors/programs/sessions/idempotent_message.h"
+  "actors/programs/sessions/repeat_log.h"
+  "actors/programs/sessions/reply_queue.h"
+  "actors/programs/sessions/request_intake.h"
+  "actors/programs/sessions/request_queue.h"
+  "actors/programs/sessions/retry_queue.h"
+  "actors/programs/sessions/retry_rules.h"
+  "actors/programs/sessions/server_rotation.h"
+  "actors/programs/sessions/session_table.h"
+  "actors/programs/sessions/snapshot_section.h"
+  "actors/programs/sessions/wave_pacer.h"
+  "actors/programs/snapshot_layout.h"
+  "actors/programs/struct_check.h"
+  "actors/programs/typed_front.h"
+  "actors/programs/waiting/change_poller.h"
+  "actors/programs/waiting/change_ring.h"
+  "actors/programs/waiting/read_watcher.h"
+  "actors/programs/waiting/waiters.h"
+  "actors/programs/waiting/watched_reads.h"
   "actors/prometheus/exposition.h"
   "actors/prometheus/host_metrics.h"
   "actors/prometheus/raft_metrics.h"
@@ -956,6 +1034,7 @@ set(troupe_headers
   "actors/protocol/leader/evaluator.h"
   "actors/protocol/leader/followers.h"
   "actors/protocol/leader/format_guard.h"
+  "actors/protocol/leader/founder_wait.h"
   "actors/protocol/leader/handover.h"
   "actors/protocol/leader/leader.h"
   "actors/protocol/leader/leader_admission.h"
@@ -1004,7 +1083,6 @@ set(troupe_headers
   "actors/protocol/messages/patience.h"
   "actors/protocol/messages/placement.h"
   "actors/protocol/messages/read_mode.h"
-  "actors/protocol/messages/released_wire.h"
   "actors/protocol/messages/route.h"
   "actors/protocol/messages/server_interface.h"
   "actors/protocol/messages/snapshot_messages.h"
@@ -1046,6 +1124,7 @@ set(troupe_headers
   "actors/protocol/server/machine_feed.h"
   "actors/protocol/server/own_leader.h"
   "actors/protocol/server/peer_table.h"
+  "actors/protocol/server/release_guard.h"
   "actors/protocol/server/request_router.h"
   "actors/protocol/server/resolver.h"
   "actors/protocol/server/result_comparer.h"
@@ -1075,115 +1154,12 @@ set(troupe_headers
   "actors/raft.h"
   "actors/remote.h"
   "actors/replicated.h"
-  "actors/replicated/actor_feed.h"
   "actors/replicated/actor_machine.h"
-  "actors/replicated/actor_snapshot.h"
-  "actors/replicated/agreement/actor_format.h"
-  "actors/replicated/agreement/command_filter.h"
-  "actors/replicated/agreement/envelope_plan.h"
-  "actors/replicated/agreement/message_check.h"
-  "actors/replicated/agreement/release_review.h"
-  "actors/replicated/agreement/type_agreement.h"
-  "actors/replicated/api/encoded_front.h"
-  "actors/replicated/api/http_waiter.h"
-  "actors/replicated/api/json_message.h"
-  "actors/replicated/api/other_programs.h"
-  "actors/replicated/api/public_messages.h"
   "actors/replicated/connect.h"
-  "actors/replicated/description_builder.h"
-  "actors/replicated/effects/agenda.h"
-  "actors/replicated/effects/call_courier.h"
-  "actors/replicated/effects/call_table.h"
-  "actors/replicated/effects/caller_table.h"
-  "actors/replicated/effects/client_agent.h"
-  "actors/replicated/effects/client_table.h"
-  "actors/replicated/effects/courier.h"
-  "actors/replicated/effects/couriers.h"
-  "actors/replicated/effects/delivery_loop.h"
-  "actors/replicated/effects/effects.h"
-  "actors/replicated/effects/held_page.h"
-  "actors/replicated/effects/job_table.h"
-  "actors/replicated/effects/life_table.h"
-  "actors/replicated/effects/news_poller.h"
-  "actors/replicated/effects/output_courier.h"
-  "actors/replicated/effects/timer_delay.h"
-  "actors/replicated/effects/timer_format.h"
-  "actors/replicated/effects/timer_table.h"
-  "actors/replicated/handler.h"
-  "actors/replicated/idempotency_table.h"
-  "actors/replicated/json/json.h"
-  "actors/replicated/json/json_form.h"
-  "actors/replicated/json/json_parser.h"
-  "actors/replicated/json/protobuf_json.h"
-  "actors/replicated/library_machine.h"
-  "actors/replicated/library_state.h"
-  "actors/replicated/open_envelope.h"
+  "actors/replicated/couriers.h"
+  "actors/replicated/output_courier.h"
   "actors/replicated/protobuf.h"
-  "actors/replicated/response_maker.h"
-  "actors/replicated/served_clock.h"
-  "actors/replicated/sessions/bundle.h"
-  "actors/replicated/sessions/bundle_pacer.h"
-  "actors/replicated/sessions/bundle_wrapper.h"
-  "actors/replicated/sessions/deduplicator.h"
-  "actors/replicated/sessions/front.h"
-  "actors/replicated/sessions/front_options.h"
-  "actors/replicated/sessions/front_session.h"
-  "actors/replicated/sessions/idempotent_message.h"
-  "actors/replicated/sessions/repeat_log.h"
-  "actors/replicated/sessions/reply_queue.h"
-  "actors/replicated/sessions/request_intake.h"
-  "actors/replicated/sessions/request_queue.h"
-  "actors/replicated/sessions/retry_queue.h"
-  "actors/replicated/sessions/retry_rules.h"
-  "actors/replicated/sessions/server_rotation.h"
-  "actors/replicated/sessions/session_table.h"
-  "actors/replicated/sessions/snapshot_section.h"
-  "actors/replicated/sessions/wave_pacer.h"
-  "actors/replicated/snapshot_layout.h"
-  "actors/replicated/struct_check.h"
-  "actors/replicated/typed_front.h"
   "actors/replicated/typed_state.h"
-  "actors/replicated/types/actor_description.h"
-  "actors/replicated/types/aggregate.h"
-  "actors/replicated/types/agreed_types.h"
-  "actors/replicated/types/client.h"
-  "actors/replicated/types/codec.h"
-  "actors/replicated/types/compiler_notes.h"
-  "actors/replicated/types/container_check.h"
-  "actors/replicated/types/conversion.h"
-  "actors/replicated/types/declarations.h"
-  "actors/replicated/types/describe.h"
-  "actors/replicated/types/entries.h"
-  "actors/replicated/types/enumerators.h"
-  "actors/replicated/types/field_names.h"
-  "actors/replicated/types/handler_checksum.h"
-  "actors/replicated/types/initial_values.h"
-  "actors/replicated/types/inspect_check.h"
-  "actors/replicated/types/missing_inspect.h"
-  "actors/replicated/types/mistakes.h"
-  "actors/replicated/types/object_style.h"
-  "actors/replicated/types/own_entries.h"
-  "actors/replicated/types/own_request.h"
-  "actors/replicated/types/program_types.h"
-  "actors/replicated/types/protobuf_schema.h"
-  "actors/replicated/types/reader.h"
-  "actors/replicated/types/released_entries.h"
-  "actors/replicated/types/renames.h"
-  "actors/replicated/types/request_kind.h"
-  "actors/replicated/types/request_rules.h"
-  "actors/replicated/types/response.h"
-  "actors/replicated/types/schema.h"
-  "actors/replicated/types/storable.h"
-  "actors/replicated/types/struct_options.h"
-  "actors/replicated/types/value_hash.h"
-  "actors/replicated/types/value_size.h"
-  "actors/replicated/types/value_walk.h"
-  "actors/replicated/types/writer.h"
-  "actors/replicated/waiting/change_poller.h"
-  "actors/replicated/waiting/change_ring.h"
-  "actors/replicated/waiting/read_watcher.h"
-  "actors/replicated/waiting/waiters.h"
-  "actors/replicated/waiting/watched_reads.h"
   "actors/replicated_actor.h"
   "actors/restore.h"
   "actors/runtime/compat/actor.h"
@@ -1228,6 +1204,32 @@ set(troupe_headers
   "actors/tasks.h"
   "actors/transport.h"
   "actors/transport_network.h"
+  "actors/types/aggregate.h"
+  "actors/types/codec.h"
+  "actors/types/compiler_notes.h"
+  "actors/types/container_check.h"
+  "actors/types/conversion.h"
+  "actors/types/declarations.h"
+  "actors/types/describe.h"
+  "actors/types/enumerators.h"
+  "actors/types/field_names.h"
+  "actors/types/inspect_check.h"
+  "actors/types/json/json.h"
+  "actors/types/json/json_form.h"
+  "actors/types/json/json_parser.h"
+  "actors/types/json/protobuf_json.h"
+  "actors/types/missing_inspect.h"
+  "actors/types/mistakes.h"
+  "actors/types/object_style.h"
+  "actors/types/protobuf_schema.h"
+  "actors/types/reader.h"
+  "actors/types/request_rules.h"
+  "actors/types/schema.h"
+  "actors/types/storable.h"
+  "actors/types/type_list.h"
+  "actors/types/value_hash.h"
+  "actors/types/value_walk.h"
+  "actors/types/writer.h"
   "actors/waiting.h"
   "actors/workflow.h"
   "proto/batch.h"

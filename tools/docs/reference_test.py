@@ -12,7 +12,7 @@ _MONITORING = 'tools/docs/reference/monitoring.md'
 _METRIC = r'(?:troupe|process)_\w+'
 _STATUS = r'\b[2-5]\d\d\b'
 # The folders whose code answers at the API port.
-_API = ('actors/operations/api/', 'actors/operations/http/', 'actors/replicated/api/',
+_API = ('actors/operations/api/', 'actors/operations/http/', 'actors/programs/api/',
         'actors/entities/api/', 'actors/entities/workflows/')
 
 
@@ -95,7 +95,7 @@ class ReferenceTest(unittest.TestCase):
                           'too_large', 'too_big')
 
     def test_the_http_statuses(self):
-        self.assert_exact(http_statuses, _ERRORS, 'actors/replicated/api/json_message.cc',
+        self.assert_exact(http_statuses, _ERRORS, 'actors/programs/api/json_message.cc',
                           '507', '508')
 
     def test_the_metrics(self):

@@ -1,7 +1,6 @@
-// How a program tests its own entities in one function, and in the simulation.
+// How a program tests its own entities in one function.
 #include <gtest/gtest.h>
 #include <troupe/actors/entities.h>
-#include <troupe/testing/kit/kit.h>
 
 struct reserve {
   int64_t seats = 0;
@@ -60,16 +59,4 @@ TEST(tickets_test, an_order_learns_of_its_seats_and_ends_with_the_year) {
   EXPECT_EQ(*world.ask<order>("ann", report{}), "ann: booked");
   world.advance(std::chrono::hours(1));
   EXPECT_EQ(*world.ask<order>("ann", report{}), "ann: unknown");
-}
-
-TEST(tickets_test, all_replicas_stay_equal) {
-  const troupe::machine_trial trial{
-      .machine = troupe::machine_of_entities<ticket>,
-      .command =
-          [](auto& rng) {
-            const auto key = std::to_string(rng() % 50);
-            return troupe::entry_for_entity<ticket>(key, reserve{static_cast<int64_t>(rng() % 5)});
-          },
-  };
-  EXPECT_EQ(troupe::simulate_machine(trial), absl::OkStatus());
 }

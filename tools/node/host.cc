@@ -209,8 +209,7 @@ class real_host final : public host {
     g.failover_time = 5 * flags_.config.timing.election_timeout_max;
     g.sentinel_port = flags_.sentinel_port;
     g.followers_as_replicas = flags_.followers_as_replicas;
-    g.retries = {flags_.retry_timeout, absl::Uniform<uint64_t>(absl::BitGen()),
-                 [gauge = links_.gauge] { return gauge->get().version >= kv::version_1; }};
+    g.retries = {flags_.retry_timeout, absl::Uniform<uint64_t>(absl::BitGen())};
     return g;
   }
 

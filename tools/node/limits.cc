@@ -73,7 +73,7 @@ void limits_announcer::look(raft& node) {
   const metrics m = node.metrics();
   const bool caught_up =
       m.leader && m.recovered() && m.applied >= committed_.exchange(m.cluster_committed);
-  if (!caught_up || m.machine.version < kv::version_1 || !m.members.contains(m.id)) return;
+  if (!caught_up || !m.members.contains(m.id)) return;
   const auto logged = gauge_->by_node();
   log_if_changed(logged);
   const auto own = logged.find(m.id);

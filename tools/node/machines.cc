@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/replicated/sessions/deduplicator.h"
+#include "actors/programs/sessions/deduplicator.h"
 #include "proto/trace.h"
 #include "tools/node/kv/machine.h"
 #include "tools/node/kv/rocksdb_machine.h"

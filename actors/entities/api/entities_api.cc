@@ -5,7 +5,7 @@
 
 #include "actors/entities/handle/changes.h"
 #include "actors/entities/handle/key_router.h"
-#include "actors/replicated/typed_front.h"
+#include "actors/programs/typed_front.h"
 #include "actors/runtime/compat/errors.h"
 #include "caf/send.hpp"
 #include "storage/try.h"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/entities/program/shard_program.h"
-#include "actors/replicated/api/public_messages.h"
+#include "actors/programs/api/public_messages.h"
 
 namespace troupe::entity_detail {
 

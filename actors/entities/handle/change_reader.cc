@@ -5,10 +5,10 @@
 
 #include "absl/strings/escaping.h"
 #include "actors/entities/program/shard_requests.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/handler.h"
+#include "actors/programs/waiting/read_watcher.h"
 #include "actors/protocol/messages/alarm.h"
-#include "actors/replicated/handler.h"
-#include "actors/replicated/types/own_request.h"
-#include "actors/replicated/waiting/read_watcher.h"
 #include "actors/runtime/compat/actor.h"
 #include "actors/runtime/compat/monitor_owner.h"
 #include "caf/actor_system.hpp"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "../../replicated/types/entries.h"
-#include "../../replicated/types/request_kind.h"
+#include "../../programs/description/entries.h"
+#include "../../programs/description/request_kind.h"
 #include "../program/keys.h"
 
 namespace troupe {

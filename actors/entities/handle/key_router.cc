@@ -8,7 +8,7 @@
 
 #include "actors/entities/handle/change_reader.h"
 #include "actors/entities/program/keys.h"
-#include "actors/replicated/sessions/idempotent_message.h"
+#include "actors/programs/sessions/idempotent_message.h"
 #include "actors/runtime/compat/proxy.h"
 #include "caf/actor_cast.hpp"
 #include "caf/actor_config.hpp"

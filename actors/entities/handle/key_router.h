@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "actors/replicated/sessions/front.h"
+#include "actors/programs/sessions/front.h"
 
 namespace troupe::entity_detail {
 

@@ -21,7 +21,6 @@ std::string attempt_evaluation::take(const attempt_changes& changes) {
 bool attempt_evaluation::take_change(const attempt_change& change) {
   using kind = attempt_change::kind;
   const auto at = change.agenda_id;
-  if (!store_.logs_attempts()) return true;
   if (!store_.content().tasks.all().contains(at) || !draft_.is_pending(at)) return false;
   auto record = draft_.record_of(at);
   if (change.what == kind::begins) return begin(change, record);

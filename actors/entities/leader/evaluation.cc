@@ -107,8 +107,7 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
   auto obstacle = failure_result(raft_errc::invalid, "the leader cannot read a call");
   size_t result_bytes = 0;
   const auto caller = std::to_string(batch.source);
-  const bool may_respond_late =
-      batch.target == takes_late_responses && draft().store().sets_calls_aside();
+  const bool may_respond_late = batch.target == takes_late_responses;
   for (const auto& [id, bytes] : batch.messages) {
     if (maker_.is_entry_full() || result_bytes >= full_answer) break;
     auto result = earlier_result(batch.source, id);
@@ -148,8 +147,7 @@ const std::pair<const uint64_t, std::string>* evaluation::oldest_call(const std:
 // A call that ends without a response was set aside, unless it is a late response itself.
 void evaluation::note_if_set_aside(uint64_t id, std::string_view call) {
   const auto m = draft().program().address(call);
-  if (m && m->is_request() && draft().store().logs_attempts())
-    maker_.add_step(late_response_step{m->from, id});
+  if (m && m->is_request()) maker_.add_step(late_response_step{m->from, id});
 }
 
 // Only the oldest call takes a response, so a repeated one does nothing. An empty entry ends the

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
-#include "actors/replicated/types/response.h"
+#include "actors/programs/description/response.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
@@ -49,7 +49,7 @@ incoming_calls::answer incoming_calls::take(uint64_t id, const addressed_message
                                             bool may_respond_late) {
   if (m.is(entity_message::kind::response)) {
     if (const auto why = maker_.respond(m)) return {error_result(why), false};
-    if (store_.logs_attempts()) maker_.add_step(late_response_step{m.to, m.id});
+    maker_.add_step(late_response_step{m.to, m.id});
     return {std::string(no_response_result)};
   }
   // A member before version 7 would take the sender of a notification for another entity.

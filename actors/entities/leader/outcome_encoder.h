@@ -9,7 +9,7 @@
 
 #include "actors/entities/program/outcome.h"
 #include "actors/entities/program/shard_program.h"
-#include "actors/replicated/agreement/command_filter.h"
+#include "actors/programs/agreement/command_filter.h"
 
 namespace troupe::entity_detail {
 

@@ -6,8 +6,8 @@
 #include "actors/entities/leader/response_rules.h"
 #include "actors/entities/replica/row_tables.h"
 #include "actors/entities/replica/state_patch.h"
+#include "actors/programs/handler.h"
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/handler.h"
 #include "proto/check.h"
 #include "storage/try.h"
 
@@ -57,14 +57,13 @@ std::string key_of_owner(const shard_program& program, const entity_id& entity_o
 
 // What the suspect_table knows the work by; empty if that is its message.
 // - A response is known by its id, since the next attempt of a task may have another result.
-// - So is a call, since equal calls are different work. Release 0.6.0 knows it by its message.
+// - So is a call, since equal calls are different work.
 // - The attempt after a doubt is new work, since the earlier kills may be reported again.
-std::string identity_of(const shard_store& store, const addressed_message& m,
-                        const outcome_maker::attempt& a) {
+std::string identity_of(const addressed_message& m, const outcome_maker::attempt& a) {
   std::string identity;
   if (m.is(entity_message::kind::response))
     identity = codec::encode(std::tie(m.id, m.to));
-  else if (a.call_id != 0 && store.sets_calls_aside())
+  else if (a.call_id != 0)
     identity = codec::encode(std::tie(a.call_id, m.from, m.to));
   if (!is_doubt(a.earlier_error)) return identity;
   return (identity.empty() ? std::string(m.entry.body) : identity) + "again";
@@ -73,7 +72,7 @@ std::string identity_of(const shard_store& store, const addressed_message& m,
 handled_message run_unless_suspect(const shard_draft& shard, const addressed_message& m,
                                    const outcome_maker::attempt& a) {
   using why = handled_message::cause;
-  const auto identity = identity_of(shard.store(), m, a);
+  const auto identity = identity_of(m, a);
   const machine_activity::request running(identity.empty() ? m.entry.body : identity, m.entry.id);
   // A call that cannot be set aside keeps coming, and would harm a node whenever its report
   // expires.
@@ -198,7 +197,6 @@ void outcome_maker::add_task_step(task_step step) {
 }
 
 void outcome_maker::add_attempt_step(attempt_step step) {
-  TROUPE_CHECK(draft_.store().logs_attempts(), "all members can read the record of an attempt");
   entry_bytes_ += sizeof step;
   draft_.tasks().apply(step);
   add_step(step);
@@ -281,7 +279,6 @@ void outcome_maker::add_outcome(entity_outcome&& o) {
 // A patch of a small row would save less than the look at the old one costs.
 void outcome_maker::add_record(entity_id record, std::optional<std::string> value) {
   constexpr size_t min_patched = 256;
-  TROUPE_CHECK(draft_.store().logs_rows(), "all members can read a change of a row");
   entry_bytes_ += logged_size_of(record, value);
   row_step step{std::move(record), {state_change::kind::erased}};
   if (value) step.state = {state_change::kind::whole, *std::move(value)};

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "actors/programs/description/response.h"
 #include "actors/protocol/messages/errors.h"
 #include "actors/protocol/recorder/key_text.h"
-#include "actors/replicated/types/response.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {

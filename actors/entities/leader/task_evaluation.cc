@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/entities/leader/attempt_evaluation.h"
-#include "actors/replicated/types/response.h"
+#include "actors/programs/description/response.h"
 
 namespace troupe::entity_detail {
 

@@ -7,13 +7,19 @@
 #include "actors/entities/leader/evaluation.h"
 #include "actors/entities/leader/task_evaluation.h"
 #include "actors/entities/machine/batch_prefetch.h"
-#include "actors/entities/machine/shard_format.h"
 #include "actors/entities/outside/entity_import.h"
 #include "actors/entities/workflows/workflow_messages.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
 namespace {
+
+bool have_same_effect(const command_format::readers& a, const command_format::readers& b) {
+  const auto fields = [](const auto& r) {
+    return std::tie(r.has_all, r.may_switch, r.version, r.founding, r.cluster, r.descriptions);
+  };
+  return fields(a) == fields(b);
+}
 
 bool erases_ended_run(const shard_program& program, const addressed_message& m) {
   if (!m.is(entity_message::kind::timer) || !program.at(m.to.type).is_workflow) return false;
@@ -53,52 +59,53 @@ void shard_evaluator::start_over() {
   due_work_ = {};
 }
 
-void shard_evaluator::evaluate(machine::moment now, frames_view commands, frames& replacements) {
-  const auto members = members_in(commands);
-  if (!members) return replacements.add_all(commands);
-  const auto count = commands.size(), count_before = replacements.size();
-  const auto bytes_before = replacements.bytes().size();
-  take_front(commands, opening_size);
-  prepare_encoder(*members);
+evaluated_commands shard_evaluator::evaluate(machine::moment now,
+                                             const command_format::readers& members,
+                                             frames_view commands) {
+  prepare_encoder(members);
   // Making the encoder, filtering and running a handler may each lead to a decision.
   const auto& decision = encoder_->decision();
   const auto filtered = decision.empty() ? encoder_->filter(commands) : std::nullopt;
-  replacements.add({});  // the members are not logged
-  if (decision.empty()) add_outcomes(now, filtered ? filtered->view() : commands, replacements);
-  if (!decision.empty()) {
-    replacements.keep(count_before, bytes_before);
-    replace_by_decision(decision, count, replacements);
-    start_over();  // since the leader may drop the decision
+  evaluated_commands result;
+  if (decision.empty()) result = outcomes_of(now, filtered ? filtered->view() : commands);
+  if (decision.empty()) {
+    TROUPE_CHECK(result.replacements.size() == commands.size(), "each command has one replacement");
+    return result;
   }
-  TROUPE_CHECK(replacements.size() == count_before + count, "each command has one replacement");
+  result = {.decision = decision};
+  start_over();  // since the leader may drop the decision
+  return result;
 }
 
-void shard_evaluator::prepare_encoder(std::string_view members) {
-  if (encoder_ && members_ == members) return;
-  encoder_ =
-      std::make_unique<outcome_encoder>(store_.program(), readers_in(members, library_.agreed));
+void shard_evaluator::prepare_encoder(const command_format::readers& members) {
+  if (encoder_ && have_same_effect(members, members_)) return;
   members_ = members;
+  members_.decision = library_.agreed ? library_.agreed->command() : "";
+  encoder_ = std::make_unique<outcome_encoder>(store_.program(), members_);
   // The new members may be able to read a state that could not be logged before.
   store_.begin_migrations();
 }
 
-// Adds the work that was due, and then a replacement for each command. It stops at a decision.
-void shard_evaluator::add_outcomes(machine::moment now, frames_view commands, frames& into) {
+// It stops at a decision.
+evaluated_commands shard_evaluator::outcomes_of(machine::moment now, frames_view commands) {
+  TROUPE_CHECK(store_.has_outcomes(), "the first evaluation of a shard makes only a decision");
   prefetch_for_requests(store_, commands);
   outcome_maker maker(store_, *encoder_, turns_, now, memory_.measure());
   // The pass is taken out, so that the next one starts afresh after an exception.
   auto pass = std::exchange(due_work_, {});
   incoming_calls incoming(maker);
   pass.run(maker, incoming);
-  into.add(maker.has_steps() ? maker.finish_entry("") : "");
+  evaluated_commands result;
+  if (maker.has_steps()) result.due_work = maker.finish_entry("");
   evaluations p{maker, {maker, incoming, library_.keys}};
   envelope_.close();
   for (const auto command : commands) {
     if (maker.has_decided()) break;
-    add_replacement(p, command, into);
+    add_replacement(p, command, result.replacements);
   }
   pass.on_evaluated(maker);
   due_work_ = std::move(pass);
+  return result;
 }
 
 // Adds the command's outcome, or the command itself if it runs no handler.

@@ -10,7 +10,8 @@
 #include "actors/entities/leader/outcome_encoder.h"
 #include "actors/entities/leader/turns.h"
 #include "actors/entities/replica/entity_memory.h"
-#include "actors/replicated/open_envelope.h"
+#include "actors/programs/open_envelope.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace troupe::entity_detail {
 
@@ -20,8 +21,9 @@ class shard_evaluator {
   shard_evaluator(shard_store& store, const library_state& library, entity_memory& memory)
       : store_(store), library_(library), memory_(memory) {}
 
-  // As machine::evaluate and machine::due.
-  void evaluate(machine::moment now, frames_view commands, frames& replacements);
+  // As wrapper_hooks::evaluate_outcomes and machine::due.
+  evaluated_commands evaluate(machine::moment now, const command_format::readers& members,
+                              frames_view commands);
   log_time due() const { return due_work_.due(store_); }
 
   void on_decision() { encoder_ = nullptr; }
@@ -31,8 +33,8 @@ class shard_evaluator {
  private:
   struct evaluations;
 
-  void prepare_encoder(std::string_view members);
-  void add_outcomes(machine::moment now, frames_view commands, frames& into);
+  void prepare_encoder(const command_format::readers& members);
+  evaluated_commands outcomes_of(machine::moment now, frames_view commands);
   void add_replacement(evaluations& p, std::string_view command, frames& into);
   std::optional<std::string> evaluate_own(evaluations& p, const own_entry& entry);
   std::optional<std::string> evaluate_command(evaluations& p, shard_request what,
@@ -42,7 +44,7 @@ class shard_evaluator {
   const library_state& library_;
   entity_memory& memory_;
   std::unique_ptr<outcome_encoder> encoder_;
-  std::string members_;  // for which the encoder was made
+  command_format::readers members_;  // for which the encoder was made
   open_envelope envelope_;
   due_work due_work_;
   turns turns_;

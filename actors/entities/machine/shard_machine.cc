@@ -4,12 +4,14 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/entities/leader/row_purge.h"
 #include "actors/entities/machine/batch_prefetch.h"
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/outside/shard_queries.h"
+#include "actors/entities/replica/row_tables.h"
 #include "actors/entities/replica/shard_snapshot.h"
-#include "actors/replicated/actor_snapshot.h"
-#include "actors/replicated/snapshot_layout.h"
+#include "actors/programs/actor_snapshot.h"
+#include "actors/programs/snapshot_layout.h"
 #include "proto/check.h"
 #include "storage/try.h"
 
@@ -24,20 +26,51 @@ bool has_retired_effect(const outcome_entry::step& step) {
                           (o->event && o->event->retry && is_retired(*o->event->retry)));
 }
 
+// These describe entities by their agreed types, or by the order of outcomes.
+bool needs_outcomes(const own_entry& query) {
+  using enum shard_request;
+  const auto what = shard_request_in(query);
+  return what && what != entity && what != due_tasks && what != tasks && what != set_aside_calls;
+}
+
 }  // namespace
+
+shard_machine::shard_machine(const shard_program& program, const std::string& group,
+                             const std::shared_ptr<shard_accounting>& host)
+    : library_machine(program.description(), {.version = program.machine_versions().oldest}),
+      account_(host),
+      store_(
+          {program, group, host->metrics, [host, group] { return host->memory.make_store(group); }},
+          library_, context_) {}
+
+std::shared_ptr<const command_format> shard_machine::format() const {
+  return std::make_shared<shard_format>(program_);
+}
 
 // -- commands -------------------------------------------------------------------------------------
 
 void shard_machine::apply(log_index first, frames_view commands, frames& results) {
   prefetch_for_outcomes(store_, commands);
   library_machine::apply(first, commands, results);
+  applied_commands_ += commands.size();
+  update_account();
+}
+
+evaluated_commands shard_machine::evaluate_outcomes(moment now,
+                                                    const command_format::readers& members,
+                                                    frames_view commands) {
+  auto result = evaluator_.evaluate(now, members, commands);
+  check_disk();
+  return result;
 }
 
 // A frozen shard serves no write, so its clock stands still and needs no batches.
 void shard_machine::set_time(log_time now) {
+  check_disk();
   if (store_.content().is_frozen) library_.clock.note_outage();
   library_machine::set_time(now);
   for (auto& [type, table] : store_.content().tables) table.changes().expire(library_.clock.now());
+  update_account();
 }
 
 log_time shard_machine::due() const {
@@ -61,6 +94,7 @@ void shard_machine::apply_own(const own_entry& entry) {
 }
 
 void shard_machine::apply_outcomes(std::string_view payload) {
+  TROUPE_CHECK(store_.has_outcomes(), "a decision precedes the first outcome");
   auto& entry = applied_entry_;
   if (auto whole = std::tie(entry); !codec::reader(payload).get_all(whole))
     throw std::runtime_error("an outcome in the log cannot be read");
@@ -90,6 +124,11 @@ void shard_machine::follow_agreed_types() {
 
 // -- queries --------------------------------------------------------------------------------------
 
+void shard_machine::query(std::string_view question, frames& results) {
+  library_machine::query(question, results);
+  check_disk();
+}
+
 void shard_machine::set_clock(log_time now) {
   library_machine::set_clock(now);
   clock_ = now;
@@ -98,15 +137,18 @@ void shard_machine::set_clock(log_time now) {
 std::string shard_machine::problem() const { return problem_of(store_); }
 
 std::string shard_machine::answer_own(const own_entry& entry) {
+  if (!store_.has_outcomes() && needs_outcomes(entry))
+    return error_result(
+        make_error(raft_errc::not_ready, "the shard has not agreed on its types yet"));
   if (entry.is<own_request::other, own_request::failures, own_request::held_work>())
     return answer_query(store_, entry);
   if (!entry.is<own_request::requirements>()) return library_machine::answer_own(entry);
   auto needs = requirements();
   if (library_.agreed)
-    for (const auto& [name, version] : library_.agreed->entity_versions)
-      needs.entities[name] = {store_.table_of(id_of_name(name))->oldest_stored_version(), version};
+    for (const auto& [name, version] : library_.agreed->keyed_versions)
+      needs.keyed[name] = {store_.table_of(id_of_name(name))->oldest_stored_version(), version};
   for (const auto& [rows, owner] : store_.row_owners()) {
-    auto& oldest = needs.entities[store_.program().at(owner).name].first;
+    auto& oldest = needs.keyed[store_.program().at(owner).name].first;
     if (const auto& table = *store_.table_of(rows); table.size() != 0)
       oldest = std::min(oldest, table.oldest_stored_version());
   }
@@ -115,11 +157,12 @@ std::string shard_machine::answer_own(const own_entry& entry) {
 
 // -- the whole state ------------------------------------------------------------------------------
 
-void shard_machine::set_state(library_state library, shard_content content, log_index last) {
-  adopt(std::move(library), last);
-  store_.load(std::move(content));
+void shard_machine::on_new_state() {
+  store_.derive_from_content();
   evaluator_.start_over();
   follow_agreed_types();
+  removal_began_at_.reset();
+  update_account();
 }
 
 // The old cluster may have begun any task after its backup.
@@ -136,12 +179,29 @@ std::unique_ptr<snapshot_source> shard_machine::begin_snapshot() {
 absl::Status shard_machine::load(snapshot_parts snapshot) {
   TROUPE_TRY_LET(auto content, load_content(snapshot.rest, store_.identity()));
   snapshot.library.asked.separate_jobs();
-  set_state(std::move(snapshot.library), std::move(content), snapshot.rest.last());
+  adopt(std::move(snapshot.library), snapshot.rest.last());
+  store_.replace(std::move(content));
+  on_new_state();
   return absl::OkStatus();
 }
 
 std::unique_ptr<digest_source> shard_machine::begin_digest() {
   return digest_with_agenda(digest_of_content(store_.content()), agenda_);
+}
+
+// The leader frees erased rows in steps. Later erasures do not count, or the wait might not end.
+absl::StatusOr<bool> shard_machine::remove_erased() {
+  if (!removal_began_at_) removal_began_at_ = store_.content().last_number;
+  if (has_rows_erased_before(*removal_began_at_)) return false;
+  auto is_done = store_.content().records->remove_erased();
+  if (!is_done.ok() || *is_done) removal_began_at_.reset();
+  return is_done;
+}
+
+bool shard_machine::has_rows_erased_before(uint64_t entry) const {
+  if (!has_erased_rows(store_)) return false;
+  const auto oldest = store_.table_of(table_of_erased_sets())->first_key_from("");
+  return erased_set::of_record(oldest).after_entry < entry;
 }
 
 // A later program would replay the requests in its own way, and the outcomes would not fit.

@@ -2,29 +2,25 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
+#include "actors/entities/machine/shard_accounting.h"
 #include "actors/entities/machine/shard_evaluator.h"
-#include "actors/replicated/library_machine.h"
+#include "actors/programs/library_machine.h"
 
 namespace troupe::entity_detail {
 
-class shard_machine final : public library_machine {
+class shard_machine : public library_machine {
  public:
-  // `memory` is that of the host's entities, and must outlive the machine.
-  shard_machine(const shard_identity& identity, entity_memory& memory, const log_context& context)
-      : library_machine(identity.program.description(), context),
-        store_(identity, library_, context_),
-        evaluator_(store_, library_, memory) {}
-
-  // Replaces the whole state by that after the entry `last`.
-  void set_state(library_state library, shard_content content, log_index last);
-  const shard_store& store() const { return store_; }
+  // With an empty `group`, the shard takes all keys. `program` must outlive the machine.
+  shard_machine(const shard_program& program, const std::string& group,
+                const std::shared_ptr<shard_accounting>& host);
 
   void apply(log_index first, frames_view commands, frames& results) override;
-  void evaluate(moment now, frames_view commands, frames& replacements) override {
-    evaluator_.evaluate(now, commands, replacements);
-  }
+  void query(std::string_view question, frames& results) override;
+  evaluated_commands evaluate_outcomes(moment now, const command_format::readers& members,
+                                       frames_view commands) override;
   log_time due() const override;
   void set_time(log_time now) override;
   void set_clock(log_time now) override;
@@ -32,7 +28,21 @@ class shard_machine final : public library_machine {
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status load(snapshot_parts snapshot) override;
   std::unique_ptr<digest_source> begin_digest() override;
+  absl::StatusOr<bool> remove_erased() override;
   log_index unreadable_up_to() const override;
+  std::shared_ptr<const command_format> format() const override;
+  version_range supported_versions() const override { return store_.program().machine_versions(); }
+  std::optional<operations> operation_counts() const override {
+    return operations{.writes = applied_commands_, .keys = store_.entity_count()};
+  }
+
+ protected:
+  // Call it when the whole state has been replaced.
+  void on_new_state();
+  void update_account() { account_.update(store_, library_.keys); }
+
+  shard_account account_;
+  shard_store store_;
 
  private:
   void apply_request(const message_entry& entry) override;
@@ -41,16 +51,19 @@ class shard_machine final : public library_machine {
     return run_read(store_, clock_, entry, result);
   }
   std::string problem() const override;
-  bool takes_late_responses() const override { return store_.sets_calls_aside(); }
   std::string answer_own(const own_entry& entry) override;
 
   void apply_outcomes(std::string_view payload);
   void follow_agreed_types();
+  // A snapshot or a digest may have met the failure, and neither ends the replica.
+  void check_disk() const { store_.content().records->check(); }
+  bool has_rows_erased_before(uint64_t entry) const;
 
-  shard_store store_;
-  shard_evaluator evaluator_;
+  shard_evaluator evaluator_{store_, library_, account_.host().memory};
   log_time clock_;               // for reads
   outcome_entry applied_entry_;  // kept for the memory of its steps
+  uint64_t applied_commands_ = 0;
+  std::optional<uint64_t> removal_began_at_;  // an outcome_entry::number
 };
 
 }  // namespace troupe::entity_detail

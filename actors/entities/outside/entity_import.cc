@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/programs/handler.h"
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/handler.h"
-#include "actors/replicated/json/json_parser.h"
 #include "actors/runtime/compat/errors.h"
+#include "actors/types/json/json_parser.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
@@ -268,8 +268,7 @@ absl::Status entity_import::add_entity(parsed_line& parsed, import_result& count
   maker_.admit(h);
   if (h.error) return status_of_error(h.error);
   added_.insert(entity);
-  if (store.logs_attempts())
-    for (const auto id : parsed.earlier_tasks) maker_.add_step(earlier_task_step{entity, id});
+  for (const auto id : parsed.earlier_tasks) maker_.add_step(earlier_task_step{entity, id});
   return absl::OkStatus();
 }
 

@@ -10,7 +10,7 @@
 #include "actors/entities/replica/shard_draft.h"
 #include "actors/entities/workflows/journal_report.h"
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/json/json.h"
+#include "actors/types/json/json.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/entities/program/row_keys.h"
 #include "actors/entities/replica/row_tables.h"
-#include "actors/replicated/json/json.h"
+#include "actors/types/json/json.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {

@@ -9,8 +9,8 @@
 #include "actors/entities/outside/shard_feed.h"
 #include "actors/entities/outside/shard_tasks.h"
 #include "actors/entities/workflows/journal_report.h"
+#include "actors/programs/effects/held_page.h"
 #include "actors/protocol/recorder/key_text.h"
-#include "actors/replicated/effects/held_page.h"
 
 namespace troupe::entity_detail {
 namespace {
@@ -41,7 +41,7 @@ std::string answer_query(const shard_store& store, const own_entry& query) {
   if (query.is<own_request::failures>()) return result_with(list_failures(store));
   if (const auto* held = query.as<own_request::held_work>()) {
     const auto is_task = [&](uint64_t job) { return store.content().tasks.all().contains(job); };
-    return result_with(held_page_of_shard(store.asked(), held->after_id, is_task));
+    return result_with(held_timers_and_tasks(store.asked(), held->after_id, is_task));
   }
   const auto what = shard_request_in(query);
   if (!what) return "";

@@ -25,7 +25,7 @@ std::string due_tasks(const shard_store& store, const wanted_tasks& asked) {
       if (asked.running.contains(agenda_id)) continue;
       found.due.push_back({agenda_id, tasks.all().at(agenda_id).progress.failed_attempts,
                            store.asked().jobs().all().at(agenda_id),
-                           store.content().attempts.of(agenda_id).doubts, store.logs_attempts()});
+                           store.content().attempts.of(agenda_id).doubts});
       bytes += found.due.back().entry.size();
       --left;
     }

@@ -8,8 +8,8 @@
 
 #include <caf/error.hpp>
 
-#include "../../replicated/types/describe.h"
 #include "../../runtime/compat/type_ids.h"
+#include "../../types/describe.h"
 
 namespace troupe {
 

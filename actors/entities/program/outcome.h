@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "../../replicated/effects/job_table.h"
-#include "../../replicated/effects/timer_delay.h"
-#include "../../replicated/idempotency_table.h"
+#include "../../programs/effects/job_table.h"
+#include "../../programs/effects/timer_delay.h"
+#include "../../programs/idempotency_table.h"
 #include "shard_messages.h"
 
 namespace troupe::entity_detail {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "../../replicated/types/describe.h"
+#include "../../types/describe.h"
 
 namespace troupe::entity_detail {
 

@@ -8,7 +8,8 @@
 
 #include <absl/strings/str_cat.h>
 
-#include "../../replicated/types/program_types.h"
+#include "../../programs/description/program_types.h"
+#include "entity_options.h"
 #include "keys.h"
 
 namespace troupe::entity_detail {

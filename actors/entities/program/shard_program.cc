@@ -4,15 +4,20 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
-#include "actors/replicated/types/initial_values.h"
+#include "actors/programs/description/initial_values.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
 
 shard_program::shard_program(size_t shard_count)
     : shard_count_(shard_count), builder_(kind_of_shards(shard_count)) {
-  description_.is_shard = true;
-  description_.shard = this;
+  description_.logs_outcomes = true;
+  description_.extension = static_cast<const shard_program*>(this);
+  description_.why_initial_values_stay =
+      ". That would undo each write that has left an entity in its initial state, since such a "
+      "write stores nothing. Keep the value, and set the new one in the handler that begins an "
+      "entity. If the value is computed, or all keys that are not stored may get it, write "
+      "`troupe::variable_initial_value(f, x.FIELD);` in `inspect`";
   // A write may wait for one such batch of every shard on its host.
   description_.max_timers_per_batch = 256;
 }
@@ -28,7 +33,7 @@ void shard_program::add_type(entity_type type) {
   type.parsed = codec::schema::parse(type.schema);
   type.has_variable_initial_state =
       type.parsed && has_variable_initial_value(*type.parsed, type.parsed->root());
-  if (type.is_workflow) description_.workflows.insert(type.name);
+  if (type.is_workflow) description_.keyed_types_of_library.insert(type.name);
   versions_.oldest = std::max(versions_.oldest, type.versions.oldest);
   versions_.newest = std::max(versions_.newest, type.versions.newest);
   if (type.collection)
@@ -41,7 +46,7 @@ void shard_program::add_type(entity_type type) {
   for (const auto entity : type_ids_) {
     auto& t = types_.at(entity);
     if (!t.has_own_versions && t.migrate != nullptr) t.versions = versions_;
-    description_.types.entities[t.name] = {t.versions.oldest.value, t.versions.newest.value};
+    description_.types.keyed[t.name] = {t.versions.oldest.value, t.versions.newest.value};
     for (const auto& [any, rows] : t.rows) types_.at(rows).versions = t.versions;
   }
 }
@@ -145,6 +150,12 @@ absl::StatusOr<type_hash> shard_program::find_named(const std::vector<type_hash>
   }
   if (found.size() == 1) return found.front();
   return absl::NotFoundError("name one of these types: " + all);
+}
+
+const shard_program& program_of_shard(const actor_description& shard) {
+  const auto* program = std::any_cast<const shard_program*>(&shard.extension);
+  TROUPE_CHECK(program != nullptr, "the description is that of a shard, not of its handle");
+  return **program;
 }
 
 std::string schema_of_entity(const std::string& of_shard, const std::string& name) {

@@ -8,14 +8,15 @@
 #include <string>
 #include <string_view>
 
-#include "../../replicated/description_builder.h"
-#include "../../replicated/types/response.h"
-#include "../../replicated/types/value_size.h"
+#include "../../programs/description/response.h"
+#include "../../programs/description/value_size.h"
+#include "../../programs/description_builder.h"
 #include "shard_messages.h"
 
 namespace troupe::entity_detail {
 
 class entity_write;
+struct feed_type;
 
 // The first byte of a workflow's state, so that replicas count runs without the program's code.
 enum class run_phase : uint8_t { none, open, stopped, finished, failed, cancelled };
@@ -169,5 +170,7 @@ class shard_program {
 
 // The schema of one type of entity within that of a shard_layout; empty if it lacks the type.
 std::string schema_of_entity(const std::string& of_shard, const std::string& name);
+
+const shard_program& program_of_shard(const actor_description& shard);
 
 }  // namespace troupe::entity_detail

@@ -10,16 +10,14 @@
 #include <utility>
 #include <vector>
 
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
 
 namespace troupe::entity_detail {
 
-// The log has these numbers, which own_request::numbers leaves out. Every command needs
-// cluster version 5.
+// The log has these numbers, which own_request::numbers leaves out. 18 and 19 are not used any
+// more.
 enum class shard_request : uint8_t {
   // -- of the leader itself --
-  members = 18,   // the first command of command_format::opening_for, with its `readers`
-  due_work = 19,  // the second one
   outcomes = 20,  // with an outcome_entry
 
   // -- commands --
@@ -100,13 +98,31 @@ struct wanted_tasks {
   friend auto inspect(auto& f, wanted_tasks& p) { return f(p.wanted, p.running, p.failing); }
 };
 
+// For operators: the timers and responses of a shard whose handlers keep failing, or the calls that
+// it has set aside.
+struct entity_failures {
+  static constexpr size_t max_listed = 1000;
+  struct failure {
+    uint64_t id = 0;
+    std::string type, key, error;
+    bool is_timer = false;
+
+    friend auto inspect(auto& f, failure& x) { return f(x.id, x.type, x.key, x.error, x.is_timer); }
+  };
+
+  uint64_t count = 0;
+  std::vector<failure> oldest = {};
+
+  friend auto inspect(auto& f, entity_failures& x) { return f(x.count, x.oldest); }
+};
+
 struct due_task {
   uint64_t agenda_id = 0, failed_attempts = 0;
   std::string entry;
-  uint64_t doubts = 0;     // as in attempt_record
-  bool is_logged = false;  // its attempts go into the log, as from cluster version 6 on
+  uint64_t doubts = 0;  // as in attempt_record
   friend auto inspect(auto& f, due_task& t) {
-    return f(t.agenda_id, t.failed_attempts, t.entry, t.doubts, t.is_logged);
+    bool is_logged = true;  // release 0.7.0 reads this
+    return f(t.agenda_id, t.failed_attempts, t.entry, t.doubts, is_logged);
   }
 };
 

@@ -43,18 +43,14 @@ void read_elements(codec::reader& from, const std::function<void()>& read_one) {
 
 }  // namespace
 
-bool request_state::read(const message_entry& entry, std::string& result) const {
-  return run_read(*store_, clock_, entry, result);
-}
-
 // Each replica makes the outcome by itself, and applies it at once. std::bad_alloc stops this
 // replica: the others may have enough memory, so an error would make them diverge.
 bool request_state::write(const message_entry& entry, write_context in, std::string& result) {
   has_seen_requests_ = true;
   const auto m = program_.address(entry);
   if (!m) return false;
-  request_effects effects(store_->content(), *in.asked, program_);
-  const shard_draft draft(*store_, {});
+  request_effects effects(store_.content(), *in.asked, program_);
+  const shard_draft draft(store_, {});
   auto h = is_ignored(*m) ? ignore(*m) : run_handler(draft, effects, *m);
   if (!h) return false;
   if (h->lacks_memory && !m->is(entity_message::kind::read)) throw std::bad_alloc();
@@ -67,7 +63,7 @@ bool request_state::write(const message_entry& entry, write_context in, std::str
 }
 
 void request_state::migrate(machine_version to) {
-  for (auto& [id, table] : store_->content().tables)
+  for (auto& [id, table] : store_.content().tables)
     if (const auto migrate = program_.at(id).migrate)
       for (auto key = table.first_key_from(""); !key.empty();
            key = table.first_key_from(key + '\0'))
@@ -76,13 +72,13 @@ void request_state::migrate(machine_version to) {
 
 // These two have the bytes of a shard_layout.
 void request_state::save(codec::image& into) const {
-  static_cast<void>(codec::writer(into)(store_->content().index));
+  static_cast<void>(codec::writer(into)(store_.content().index));
   const auto style = into.made_for == codec::image::purpose::digest ? codec::writer::style::digest
                                                                     : codec::writer::style::plain;
   const auto in_memory = make_memory_store();
   const entity_table none(*in_memory, "");
   for (const auto id : program_.type_ids()) {
-    const auto* table = store_->table_of(id);
+    const auto* table = store_.table_of(id);
     (table != nullptr ? *table : none)
         .add_to(into, [put = program_.at(id).put_state, style](const auto& state, auto& out) {
           codec::writer to(out, style);
@@ -92,7 +88,7 @@ void request_state::save(codec::image& into) const {
 }
 
 std::optional<codec::reader> request_state::load(std::string_view bytes, bool keeps) {
-  shard_content loaded(keeps ? store_->identity().make_store() : make_memory_store());
+  shard_content loaded(keeps ? store_.identity().make_store() : make_memory_store());
   const auto read_table = [&](type_hash id, codec::reader& f) {
     const auto& type = program_.at(id);
     auto& table = loaded.table_for(id, type.schema);
@@ -111,7 +107,7 @@ std::optional<codec::reader> request_state::load(std::string_view bytes, bool ke
   const bool is_loaded = from.get_all(all);
   loaded.records->check();  // since the reader catches exceptions
   if (is_loaded && keeps) {
-    store_->content() = std::move(loaded);
+    store_.replace(std::move(loaded));
     has_seen_requests_ = true;
   }
   return from;

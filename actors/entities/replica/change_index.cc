@@ -1,6 +1,6 @@
 #include "actors/entities/replica/change_index.h"
 
-#include "actors/replicated/types/entries.h"
+#include "actors/programs/description/entries.h"
 
 namespace troupe::entity_detail {
 namespace {

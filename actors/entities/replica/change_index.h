@@ -11,7 +11,7 @@
 #include "absl/container/btree_map.h"
 #include "actors/cow_map.h"
 #include "actors/entities/store/record_store.h"
-#include "actors/replicated/served_clock.h"
+#include "actors/programs/served_clock.h"
 
 namespace troupe::entity_detail {
 

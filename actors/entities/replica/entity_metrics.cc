@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
-#include "actors/replicated/json/json.h"
+#include "actors/types/json/json.h"
 
 namespace troupe::entity_detail {
 namespace {

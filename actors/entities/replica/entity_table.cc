@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/entities/replica/value_stream.h"
-#include "actors/replicated/handler.h"
+#include "actors/programs/handler.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {

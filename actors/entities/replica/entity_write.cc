@@ -7,9 +7,9 @@
 #include "absl/strings/str_format.h"
 #include "actors/entities/replica/entity_metrics.h"
 #include "actors/entities/replica/shard_draft.h"
+#include "actors/programs/handler.h"
 #include "actors/protocol/messages/errors.h"
 #include "actors/protocol/recorder/machine_activity.h"
-#include "actors/replicated/handler.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
@@ -49,7 +49,7 @@ bool run_guarded(const shard_draft& shard, const effect_limits& limits, const ad
     if (!w.rows().failure()) h.fail(cause::handler, error_of_exception());
   }
   records.check();
-  h.fail(w.rows().waits_for_members() ? cause::rollout : cause::limit, w.rows().failure());
+  h.fail(cause::limit, w.rows().failure());
   return true;
 }
 

@@ -10,7 +10,7 @@
 
 #include <caf/error.hpp>
 
-#include "../../replicated/effects/timer_delay.h"
+#include "../../programs/effects/timer_delay.h"
 #include "../program/outcome.h"
 #include "../program/shard_program.h"
 #include "row_write.h"

@@ -150,10 +150,8 @@ void row_write::scan(type_hash type, const encoded_row_range& range, row_sink si
 // -- writing --------------------------------------------------------------------------------------
 
 void row_write::put(type_hash type, std::string_view key, std::string row) {
-  if (!shard_.store().logs_rows()) {
-    waits_for_members_ = !failure_ || waits_for_members_;
-    refuse(rollout_error("rows require cluster version 6"));
-  }
+  // A request in an old log had this result.
+  if (!shard_.store().has_outcomes()) refuse(rollout_error("rows require cluster version 6"));
   if (key.size() > entity_limits::row_key_bytes)
     refuse(make_error(raft_errc::too_large,
                       absl::StrCat("the key of a row has at most ", entity_limits::row_key_bytes,

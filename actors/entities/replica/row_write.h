@@ -59,7 +59,6 @@ class row_write {
   [[noreturn]] void refuse(caf::error why);
   [[noreturn]] void refuse_unloadable(std::string_view why = "its `inspect` refuses it");
   const caf::error& failure() const { return failure_; }
-  bool waits_for_members() const { return waits_for_members_; }
   row_changes& changes() { return changes_; }
 
  private:
@@ -75,7 +74,6 @@ class row_write {
   row_changes changes_;
   size_t read_bytes_ = 0, written_bytes_ = 0;
   caf::error failure_;
-  bool waits_for_members_ = false;
 };
 
 }  // namespace troupe::entity_detail

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "actors/entities/replica/value_stream.h"
-#include "actors/replicated/actor_snapshot.h"
-#include "actors/replicated/sessions/snapshot_section.h"
+#include "actors/programs/actor_snapshot.h"
+#include "actors/programs/sessions/snapshot_section.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {

@@ -90,7 +90,7 @@ std::optional<log_time> shard_store::last_progress(queue_id calls) const {
 }
 
 void shard_store::follow(const agreed_types& agreed) {
-  for (const auto& [name, version] : agreed.entity_versions) {
+  for (const auto& [name, version] : agreed.keyed_versions) {
     content_.table_for(id_of_name(name), "")
         .agree(schema_of_entity(agreed.types.state, name), version);
     follow_rows(agreed, name, version);
@@ -134,8 +134,8 @@ void shard_store::begin_migrations() {
   for (auto& [type, table] : content_.tables) table.begin_migration();
 }
 
-void shard_store::load(shard_content content) {
-  content_ = std::move(content);
+void shard_store::derive_from_content() {
+  cluster_ = cluster_version::none;
   usage_ = queue_usage(static_cast<int64_t>(entity_write::max_waiting_calls *
                                             entity_write::bytes_per_call / program_.shard_count()));
   progress_.clear();

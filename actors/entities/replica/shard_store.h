@@ -14,9 +14,9 @@
 #include "actors/entities/replica/queue_usage.h"
 #include "actors/entities/replica/set_aside_table.h"
 #include "actors/entities/replica/task_table.h"
-#include "actors/replicated/library_state.h"
-#include "actors/replicated/served_clock.h"
-#include "actors/replicated/waiting/change_ring.h"
+#include "actors/programs/library_state.h"
+#include "actors/programs/served_clock.h"
+#include "actors/programs/waiting/change_ring.h"
 
 namespace troupe::entity_detail {
 
@@ -61,7 +61,9 @@ class shard_store {
         asked_(library.asked),
         clock_(library.clock),
         context_(context),
-        content_(identity.make_store()) {}
+        content_(identity.make_store()) {
+    derive_from_content();
+  }
 
   const shard_identity& identity() const { return identity_; }
   const shard_program& program() const { return program_; }
@@ -93,18 +95,19 @@ class shard_store {
   size_t record_bytes() const;
   size_t other_bytes() const;
 
-  bool sets_calls_aside() const { return cluster_ >= cluster_version::set_aside_calls; }
-  bool logs_attempts() const { return cluster_ >= cluster_version::task_attempts; }
-  bool logs_rows() const { return cluster_ >= cluster_version::entity_rows; }
+  // False before the first decision, and in the part of an old log that has requests.
+  bool has_outcomes() const { return cluster_ >= cluster_version::outcomes; }
   bool has_notifications() const { return cluster_ >= cluster_version::call_outcomes; }
   const change_ring& recent_changes() const { return recent_changes_; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.
   std::optional<log_time> last_progress(queue_id calls) const;
 
-  // Replaces the content. The agenda must be the one that belongs to it.
-  void load(shard_content content);
-  // Call it for each decision, and after loading.
+  // An assignment would destroy the old record_store before the tables in it.
+  void replace(shard_content content) { std::swap(content_, content); }
+  // Call it after the content or the agenda was changed in another way than by `apply`.
+  void derive_from_content();
+  // Call it for each decision, and after derive_from_content.
   void follow(const agreed_types& agreed);
   // The leader is to look for outdated states again.
   void begin_migrations();
@@ -127,6 +130,7 @@ class shard_store {
   void apply(freeze_step step) { content_.is_frozen = step.is_on; }
 
  private:
+  bool logs_attempts() const { return cluster_ >= cluster_version::task_attempts; }
   void follow_rows(const agreed_types& agreed, const std::string& owner, uint64_t version);
   void change_record(entity_table& table, const std::string& key, const state_change& change);
   void change_state(const entity_id& entity, const state_change& change);

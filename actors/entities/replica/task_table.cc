@@ -1,6 +1,6 @@
 #include "actors/entities/replica/task_table.h"
 
-#include "actors/replicated/effects/agenda.h"
+#include "actors/programs/effects/agenda.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {

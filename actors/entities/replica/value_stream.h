@@ -7,7 +7,7 @@
 
 #include "absl/status/status.h"
 #include "actors/machine.h"
-#include "actors/replicated/types/reader.h"
+#include "actors/types/reader.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {

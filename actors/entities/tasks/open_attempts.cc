@@ -109,9 +109,7 @@ void open_attempts::renew() {
 // -- the log --------------------------------------------------------------------------------------
 
 void open_attempts::note(const task_attempt& a, change_kind what) {
-  const attempt_change change{a.agenda_id, a.failed_attempts, a.id, what};
-  changes_[a.agenda_id] = change;
-  if (!a.is_logged) on_logged(change, /*is_refused=*/false);
+  changes_[a.agenda_id] = {a.agenda_id, a.failed_attempts, a.id, what};
 }
 
 std::vector<attempt_change> open_attempts::changes() const {

@@ -18,9 +18,8 @@ struct task_attempt {
 
   caf::actor_addr courier;
   attempt_id id;
-  // These four are as in due_task.
+  // These three are as in due_task.
   uint64_t agenda_id = 0, failed_attempts = 0, doubts = 0;
-  bool is_logged = false;
   type_hash type = 0, wrapper = 0, owner = 0;  // of the task, its task_of, and its entity
   std::string task_id, body;
   // The runner sets it for the function, whose thread has no mailbox.

@@ -8,9 +8,9 @@
 #include "actors/entities/tasks/task_runner.h"
 #include "actors/entities/tasks/task_worker.h"
 #include "actors/hosts/group_kind.h"
-#include "actors/replicated/effects/courier.h"
-#include "actors/replicated/sessions/server_rotation.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/effects/courier.h"
+#include "actors/programs/sessions/server_rotation.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 #include "proto/check.h"
@@ -157,11 +157,10 @@ class task_courier final : public courier {
     if (attempts_.count(m.entry.id) >= options_of(m.entry.id).max_running ||
         attempts_.contains(task.agenda_id))
       return;
-    if (!task.is_logged) loop_.on_idle(shard_.name_of(m.entry.id));
     ++last_attempt_.number;
     attempts_.offer(attempt_ptr(new task_attempt{
-        address(), last_attempt_, task.agenda_id, task.failed_attempts, task.doubts, task.is_logged,
-        m.type->task, m.entry.id, m.to.type, m.from.key, std::string(m.wrapped())}));
+        address(), last_attempt_, task.agenda_id, task.failed_attempts, task.doubts, m.type->task,
+        m.entry.id, m.to.type, m.from.key, std::string(m.wrapped())}));
   }
 
   void on_event(attempt_event e) {

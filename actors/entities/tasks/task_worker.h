@@ -11,7 +11,7 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "../../replicated/handler.h"
+#include "../../programs/handler.h"
 #include "../program/shard_messages.h"
 
 namespace troupe {

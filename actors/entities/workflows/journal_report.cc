@@ -6,8 +6,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/entities/workflows/replay.h"
-#include "actors/replicated/json/json.h"
 #include "actors/runtime/compat/errors.h"
+#include "actors/types/json/json.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {

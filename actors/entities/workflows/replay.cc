@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/types/response.h"
-#include "actors/replicated/types/value_hash.h"
+#include "actors/programs/description/response.h"
 #include "actors/runtime/compat/errors.h"
+#include "actors/types/value_hash.h"
 
 namespace troupe::entity_detail {
 namespace {

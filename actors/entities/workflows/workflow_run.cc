@@ -9,8 +9,8 @@
 #include "actors/command_format.h"
 #include "actors/entities/replica/agenda_index.h"
 #include "actors/entities/replica/shard_draft.h"
+#include "actors/programs/served_clock.h"
 #include "actors/protocol/messages/http_error.h"
-#include "actors/replicated/served_clock.h"
 #include "actors/runtime/compat/errors.h"
 
 namespace troupe::entity_detail {
@@ -34,7 +34,7 @@ caf::error error_of_run(const journal& j) {
 
 // -- events ---------------------------------------------------------------------------------------
 
-// Before a shard takes tasks, each of its replicas runs the handlers, and they would differ.
+// A start among the requests of an old log was refused, since the replicas would have differed.
 caf::error workflow_run::on_start(bool has_same_input) {
   if (auto why = write_.check_task()) return why;
   if (!has_same_input) return error_with_status(409, "this key has a run with another input");

@@ -96,7 +96,7 @@ class cluster_map_machine final : public machine {
     }
   }
   void set_membership(const log_id& /*at*/, const core::membership& members) override {
-    takes_wishes_ = members.version() >= version_with_wishes;
+    takes_wishes_ = members.version() >= cluster_version::group_wishes;
   }
   void query(std::string_view /*question*/, frames& results) override { results.add(bytes_); }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
@@ -116,8 +116,8 @@ class cluster_map_machine final : public machine {
 
  private:
   proto::ClusterMap cluster_map_;
-  std::string bytes_;  // of cluster_map_
-  bool takes_wishes_ = false;
+  std::string bytes_;          // of cluster_map_
+  bool takes_wishes_ = false;  // in the log of an earlier cluster version, they had no effect
 };
 
 }  // namespace

@@ -98,7 +98,6 @@ class manager {
     system_server_ = node.server();
     generation_ = generation;
     seen_index_ = m.applied;
-    takes_wishes_ = m.members.version() >= version_with_wishes;
     system_members_ = m.members;
     read question;
     question.queries.add("");
@@ -126,9 +125,7 @@ class manager {
     for (auto& [id, host] : seen.cluster.hosts)
       host.is_resting = runner_.queue().is_resting(id, now());
     const auto next = plan_moves(seen.cluster);
-    const auto groups = takes_wishes_
-                            ? review_groups(cluster_map_, seen.cluster, next, own_catalog())
-                            : group_review();
+    const auto groups = review_groups(cluster_map_, seen.cluster, next, own_catalog());
     hand_over_if_cut_off(seen.cluster);
     start_moves(next);
     jobs_.run_next(groups.jobs);
@@ -292,7 +289,7 @@ class manager {
   int passes_cut_off_ = 0;
 
   // Of the current or last pass.
-  bool is_in_pass_ = false, takes_wishes_ = false;
+  bool is_in_pass_ = false;
   server_actor system_server_;
   uint64_t generation_ = 0;
   log_index seen_index_;

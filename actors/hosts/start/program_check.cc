@@ -136,9 +136,8 @@ class running_cluster {
   // For the end of the result.
   std::string reservations() const {
     if (not_replayed_.empty()) return "";
-    return absl::StrCat(
-        "; not replayed, since they do not answer or run a release before 0.6.0: nodes ",
-        absl::StrJoin(not_replayed_, ", ", absl::StreamFormatter()));
+    return absl::StrCat("; not replayed, since they do not answer: nodes ",
+                        absl::StrJoin(not_replayed_, ", ", absl::StreamFormatter()));
   }
 
  private:
@@ -182,7 +181,7 @@ class running_cluster {
         ask<outcome>(members, question, [](const outcome& o) { return !o.results.empty(); });
     if (!answer) return absl::UnavailableError("no leader answered in time");
     const auto fit = format->assess_requirements(*answer->results.begin());
-    if (!fit) return unfit_unless_empty(format->why_unfit_to_replace(view.machine.description));
+    if (!fit) return absl::UnavailableError("the leader has not told the program's requirements");
     TROUPE_TRY(unfit_unless_empty(fit->obstacle));
     return fit->snapshot_needed ? check_snapshots(members, view.members, fit->snapshot_needed)
                                 : absl::OkStatus();

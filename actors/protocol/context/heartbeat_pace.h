@@ -23,10 +23,8 @@ class heartbeat_pace {
   explicit heartbeat_pace(const core::timing& t)
       : shortest_(std::clamp(t.lease() / 2, t.heartbeat_interval, 3 * t.heartbeat_interval)) {}
 
-  // Short enough for an unpaced host, whose followers do not rely on pulses while awake.
   duration shortest() const { return shortest_; }
   duration interval(int64_t awake) const {
-    if (has_unpaced_host_) return shortest_;
     return std::max(shortest_, std::min(awake * per_group, longest));
   }
   // The longest interval that a host has used lately; 0 if none was busy.
@@ -34,16 +32,14 @@ class heartbeat_pace {
 
   // `interval` is the longest of all hosts now. The peak falls slowly, since timers that were set
   // with a longer interval still run.
-  void update(duration interval, bool has_unpaced_host, instant now) {
+  void update(duration interval, instant now) {
     const auto passed = now - std::exchange(updated_, now);
     peak_ = std::max(std::min(interval, std::max(longest, shortest_)), peak() - passed / 2);
-    has_unpaced_host_ = has_unpaced_host;
   }
 
  private:
   const duration shortest_;
   std::atomic<duration> peak_{};
-  std::atomic<bool> has_unpaced_host_ = false;
   instant updated_;
 };
 

@@ -29,6 +29,7 @@ struct node_context {
   std::string address;  // these two as in node_options
   bool genesis_is_complete = false;
   core::version_offer versions = {};
+  machine_version oldest_served_version = {};  // of the machine
   policy_ptr policy = std::make_shared<node_policy>();
   std::shared_ptr<shared_facts> facts = std::make_shared<shared_facts>();
   std::shared_ptr<const command_format> format = {};  // of the machine, if it has one

@@ -67,7 +67,15 @@ class pulse_table {
     auto common = cluster_version::newest;
     for (const auto& [host, version] : versions_)
       if (!members.contains(host)) common = std::min(common, version);
-    return std::max(common, last_version_without_barrier);
+    return std::max(common, cluster_version::oldest_peer);
+  }
+  // A new group does not wait for the hosts that have never answered.
+  cluster_version version_for_new_group() const {
+    const std::lock_guard lock(mutex_);
+    auto common = cluster_version::newest;
+    for (const auto& [host, version] : versions_)
+      if (version != cluster_version::none) common = std::min(common, version);
+    return common;
   }
 
  private:

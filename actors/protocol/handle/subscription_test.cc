@@ -1,7 +1,7 @@
 // Subscriptions and spans of the handle, in virtual time.
 #include "actors/exactly_once.h"
+#include "actors/programs/sessions/bundle.h"
 #include "actors/protocol/handle/raft_fixture.h"
-#include "actors/replicated/sessions/bundle.h"
 #include "storage/env/memory_env.h"
 
 namespace troupe {

@@ -23,7 +23,7 @@ void leader::on_report(const acked& m, instant at) {
   offers_.hear(m.from, report.versions, at);
   switch_if_agreed();
   formats_.hear(m.from, report.versions.format, [&] { return followers_.link(m.from); });
-  clock_.on_follower(m.from, at);
+  clock_.on_follower(at);
   members_.on_report(m, report);
 }
 
@@ -39,6 +39,12 @@ void leader::switch_if_agreed() {
   machines_.switch_if_agreed(now());
   if (formats_.awaits_switch() && offers_.may_switch_by_itself(protocol_.members(), now()))
     formats_.allow_switch();
+}
+
+void leader::on_founder_wait_ended() {
+  switch_if_agreed();
+  if (machines_.is_too_old()) evaluations_.refuse(raft_errc::busy);
+  evaluator_.on_readiness_changed();
 }
 
 void leader::recount_space() {
@@ -126,11 +132,13 @@ void leader::on_tick(const tick& t) {
   if (notice_.on_tick(self_, t)) tell_commit();
   clock_.on_tick(t);
   formats_.on_tick(t);
+  if (founders_.on_tick(t)) on_founder_wait_ended();
   const auto due = watch_.deadline();
   if (!watch_.on_tick(self_, t)) return;
   const auto at = now();
   if (!keeps_quorum(*due, at) || !handover_.on_time(at)) return;
   members_.on_time();
+  if (machines_.is_too_old()) switch_if_agreed();  // no member may answer
   if (pulses_ && (members_.is_changing() || transfer())) pulses_->demand_answers();
   step_down_if_unfit(at);
   // A snapshot may have been under way the last time.

@@ -1,28 +1,10 @@
 #include "actors/protocol/leader/evaluation_queue.h"
 
-#include <exception>
 #include <utility>
 
-#include "actors/command_format.h"
-#include "proto/trace.h"
+#include "proto/check.h"
 
 namespace troupe {
-
-std::optional<frames> replacements_of(machine& m, machine::moment at, frames_view commands) {
-  try {
-    frames replacements;
-    m.evaluate(at, commands, replacements);
-    if (replacements.size() == commands.size()) return replacements;
-    TROUPE_EVENT(warn) << "machine::evaluate must add one replacement for each command";
-  } catch (const machine_storage_failure&) {
-    throw;
-  } catch (const std::exception& e) {
-    TROUPE_EVENT(warn) << "machine::evaluate failed: " << e.what();
-  } catch (...) {
-    TROUPE_EVENT(warn) << "machine::evaluate failed";
-  }
-  return std::nullopt;
-}
 
 // The first batch of a leader stands for all that earlier leaders wrote.
 void evaluation_queue::on_sealed(const batch& b) {
@@ -30,10 +12,10 @@ void evaluation_queue::on_sealed(const batch& b) {
     barrier_ = b.last_index();
 }
 
-frames evaluation_queue::begin(evaluation e, byte_count enough, frames opening) {
+frames evaluation_queue::begin(evaluation e, byte_count enough) {
+  TROUPE_CHECK(may_begin(), "an evaluation sees the state at the end of the log, and runs alone");
   running_ = e;
-  auto commands = std::move(opening);
-  enough += commands.bytes().size();
+  frames commands;
   for (evaluated_ = 0; evaluated_ < held_.size() && commands.bytes().size() < enough.value;)
     commands.add_all(held_[evaluated_++].what.commands);
   return commands;
@@ -43,6 +25,7 @@ frames evaluation_queue::begin(evaluation e, byte_count enough, frames opening) 
 void evaluation_queue::replace(frames_view replacements) {
   while (evaluated_ > 0) {
     auto& commands = held_.front().what.commands;
+    TROUPE_CHECK(replacements.size() >= commands.size(), "each command has a replacement");
     const auto own = take_front(replacements, commands.size());
     if (own.bytes().size() > max_command_bytes) return refuse(raft_errc::too_large, 1);
     work_.resize(commands.bytes().size(), own.bytes().size());

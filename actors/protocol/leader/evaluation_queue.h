@@ -1,4 +1,5 @@
-// Proposals that wait for machine::evaluate or for the format_guard, and the requests behind them.
+// Proposals that wait for machine::evaluate, the format_guard or the founders, and the requests
+// behind them.
 //
 // The machine needs the state at the end of the log to evaluate a command. So the queue holds such
 // a proposal until everything before it is applied. All proposals that it holds by then are
@@ -11,17 +12,12 @@
 #include <optional>
 #include <vector>
 
-#include "actors/machine.h"
 #include "actors/protocol/leader/work_bound.h"
 #include "actors/protocol/messages/messages.h"
 
 namespace troupe {
 
 inline constexpr size_t max_command_bytes = batch::max_size - (1 << 16);
-
-// One replacement for each command; nothing if the machine has failed to give that. A
-// machine_storage_failure passes through.
-std::optional<frames> replacements_of(machine& m, machine::moment at, frames_view commands);
 
 class evaluation_queue {
  public:
@@ -59,9 +55,8 @@ class evaluation_queue {
   // one.
   bool has_unevaluated() const { return held_.size() > evaluated_; }
   bool awaits_replacements() const { return evaluated_ > 0; }
-  // Returns the commands to evaluate: `opening`, and then those of the first proposals, until these
-  // have `enough` bytes.
-  frames begin(evaluation e, byte_count enough, frames opening = {});
+  // Returns the commands to evaluate: those of the first proposals, until they have `enough` bytes.
+  frames begin(evaluation e, byte_count enough);
   void replace(frames_view replacements);
   void refuse_evaluated(raft_errc why) { refuse(why, evaluated_); }
   void end() {

@@ -1,12 +1,48 @@
 #include "actors/protocol/leader/evaluator.h"
 
+#include <exception>
 #include <memory>
+#include <optional>
+
+#include "proto/check.h"
+#include "proto/trace.h"
 
 namespace troupe {
+namespace {
+
+// What the leader asks its machine. The machine's thread reads it.
+struct evaluation_request {
+  machine::moment at;
+  frames commands;
+  std::shared_ptr<const command_format::readers> members;  // null unless the log has outcomes
+};
+
+// Returns nothing if the machine has failed. A machine_storage_failure passes through.
+std::optional<evaluated_commands> evaluate_on(machine& m, const evaluation_request& asked) {
+  try {
+    evaluated_commands result;
+    if (asked.members)
+      result = hooks_of(m).evaluate_outcomes(asked.at, *asked.members, asked.commands);
+    else
+      m.evaluate(asked.at, asked.commands, result.replacements);
+    if (!result.decision.empty() || result.replacements.size() == asked.commands.size())
+      return result;
+    TROUPE_EVENT(warn) << "machine::evaluate must add one replacement for each command";
+  } catch (const machine_storage_failure&) {
+    throw;
+  } catch (const std::exception& e) {
+    TROUPE_EVENT(warn) << "machine::evaluate failed: " << e.what();
+  } catch (...) {
+    TROUPE_EVENT(warn) << "machine::evaluate failed";
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 bool evaluator::must_hold(const propose& m) const {
   return m.evaluate || formats_.logs_outcomes() || queue_.running() || !queue_.empty() ||
-         !formats_.is_ready();
+         !is_ready();
 }
 
 // A new leader does not know yet what is due, but always begins with an evaluation.
@@ -15,7 +51,7 @@ void evaluator::run_due_work() {
   advance();
 }
 
-void evaluator::on_formats_changed() {
+void evaluator::on_readiness_changed() {
   if (!queue_.running()) end_evaluation();
 }
 
@@ -24,28 +60,26 @@ void evaluator::want_evaluation() {
 }
 
 void evaluator::advance() {
-  const bool logs_outcomes = formats_.logs_outcomes();
   const auto version = machines_.version();
-  if (logs_outcomes && formats_.has_news(version)) want_evaluation();
-  if (!queue_.may_begin() || !formats_.is_ready() || !on_.may_begin()) return;
+  if (formats_.logs_outcomes() && formats_.has_news(version)) want_evaluation();
+  if (!queue_.may_begin() || !is_ready() || !on_.may_begin()) return;
   const auto at = clock_.moment_of_evaluation();
-  const auto commands =
-      std::make_shared<frames>(queue_.begin({at.time, now()}, node().config.limits.batch,
-                                            logs_outcomes ? formats_.opening(version) : frames()));
-  const auto result = std::make_shared<std::optional<frames>>();
-  const auto evaluate = [=, board = node().board](machine& m) {
+  const auto asked = std::make_shared<const evaluation_request>(
+      at, queue_.begin({at.time, now()}, node().config.limits.batch),
+      formats_.logs_outcomes() ? formats_.readers_of_outcomes(version) : nullptr);
+  const auto result = std::make_shared<std::optional<evaluated_commands>>();
+  const auto evaluate = [asked, result, board = node().board](machine& m) {
     board->measured().is_evaluating = true;
-    *result = replacements_of(m, at, *commands);
+    *result = evaluate_on(m, *asked);
     board->measured().is_evaluating = false;
   };
   self_->request(options_.machine, caf::infinite, visit{evaluate})
       .then(
-          [this, result, version, logs_outcomes](const done&) {
+          [this, result, version](const done&) {
             if (!*result) {
               queue_.refuse_evaluated(raft_errc::invalid);
-            } else if (version == machines_.version() &&
-                       logs_outcomes == formats_.logs_outcomes()) {
-              gather_replacements(**result);
+            } else if (version == machines_.version()) {
+              gather(**result);
               on_.seal();
             }
             end_evaluation();
@@ -56,24 +90,27 @@ void evaluator::advance() {
           });
 }
 
-// The first two replacements in a log of outcomes are as in command_format::opening_for.
-void evaluator::gather_replacements(frames_view replacements) {
+void evaluator::gather(const evaluated_commands& result) {
+  TROUPE_CHECK(queue_.running(), "an evaluation runs until its result is gathered");
   if (!queue_.awaits_replacements()) return;
-  if (formats_.logs_outcomes()) {
-    const auto decision = take_front(replacements, 1), due_work = take_front(replacements, 1);
-    if (!(*decision.begin()).empty()) {
-      // The proposals stay held, and are evaluated again after the decision.
-      formats_.on_decided(*decision.begin());
-      return on_.gather_own(frames(decision));
-    }
-    if (!(*due_work.begin()).empty()) on_.gather_own(frames(due_work));
+  if (!result.decision.empty()) {
+    // The proposals stay held, and are evaluated again after the decision.
+    formats_.on_decided(result.decision);
+    return gather_own(result.decision);
   }
-  queue_.replace(replacements);
+  if (!result.due_work.empty()) gather_own(result.due_work);
+  queue_.replace(result.replacements);
+}
+
+void evaluator::gather_own(std::string_view command) {
+  frames one;
+  one.add(command);
+  on_.gather_own(std::move(one));
 }
 
 void evaluator::end_evaluation() {
   queue_.end();
-  if (formats_.is_ready() && !formats_.logs_outcomes()) queue_.release_plain();
+  if (is_ready() && !formats_.logs_outcomes()) queue_.release_plain();
   on_.ended();
 }
 

@@ -7,11 +7,14 @@
 #pragma once
 
 #include <functional>
+#include <string_view>
 
 #include "actors/protocol/leader/evaluation_queue.h"
 #include "actors/protocol/leader/format_guard.h"
+#include "actors/protocol/leader/founder_wait.h"
 #include "actors/protocol/leader/leader_clock.h"
 #include "actors/protocol/leader/machine_orders.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace troupe {
 
@@ -26,12 +29,13 @@ class evaluator : leader_part {
   };
 
   evaluator(leader_part part, evaluation_queue& queue, format_guard& formats, leader_clock& clock,
-            const machine_orders& machines, events on)
+            const machine_orders& machines, const founder_wait& founders, events on)
       : leader_part(std::move(part)),
         queue_(queue),
         formats_(formats),
         clock_(clock),
         machines_(machines),
+        founders_(founders),
         on_(std::move(on)) {}
 
   bool must_hold(const propose& m) const;
@@ -41,17 +45,21 @@ class evaluator : leader_part {
   void run_due_work();
   // Begins the next evaluation, if one is needed and possible.
   void advance();
-  void on_formats_changed();
+  // The format_guard or the founder_wait has news.
+  void on_readiness_changed();
 
  private:
+  bool is_ready() const { return !founders_.is_on() && formats_.is_ready(); }
   void want_evaluation();
-  void gather_replacements(frames_view replacements);
+  void gather(const evaluated_commands& result);
+  void gather_own(std::string_view command);
   void end_evaluation();
 
   evaluation_queue& queue_;
   format_guard& formats_;
   leader_clock& clock_;
   const machine_orders& machines_;
+  const founder_wait& founders_;
   const events on_;
 };
 

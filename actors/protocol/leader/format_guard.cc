@@ -6,29 +6,27 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/machine.h"
+#include "proto/check.h"
 
 namespace troupe {
 
 format_guard::format_guard(self_ptr self, const node_context& node,
-                           const core::leadership& protocol, const core::version_offers& offers,
-                           std::function<void()> changed)
-    : self_(self), node_(node), protocol_(protocol), offers_(offers), changed_(std::move(changed)) {
+                           const core::leadership& protocol, std::function<void()> changed)
+    : self_(self), node_(node), protocol_(protocol), changed_(std::move(changed)) {
   if (!node_.format) return;
   if (node_.format->decision_query().empty()) decision_.emplace();
   members_[node_.id] = {node_.versions.format, node_.format->description()};
-  grace_.set(self_, self_->clock().now() + node_.config.timing.heartbeat_interval);
-}
-
-void format_guard::await_founders(instant until) {
-  skips_silent_members_ = true;
-  if (node_.format) grace_.set(self_, until);
+  // The first decision of a cluster would leave out a founder whose description is still missing.
+  const auto& timing = node_.config.timing;
+  grace_.set(self_, self_->clock().now() + (protocol_.is_first() ? timing.election_timeout_max
+                                                                 : timing.heartbeat_interval));
 }
 
 void format_guard::hear(node_id from, uint64_t hash, const std::function<peer_actor()>& link) {
   if (!node_.format) return;
   if (const auto known = members_.find(from); known != members_.end() && known->second.hash == hash)
     return;
-  if (hash == 0) return learn(from, hash, "");
+  if (hash == 0) return learn(from, hash, "");  // its machine has no format
   if (hash == node_.versions.format) return learn(from, hash, node_.format->description());
   if (const auto peer = link()) ask(from, hash, peer);
 }
@@ -38,7 +36,7 @@ void format_guard::ask(node_id id, uint64_t hash, const peer_actor& link) {
   members_[id] = {hash, std::nullopt};
   asked_.insert(id);
   filter_ = nullptr;
-  opening_.clear();
+  readers_ = nullptr;
   const auto forget = [this, id, hash] {
     if (members_.contains(id) && members_.at(id).hash == hash) members_.erase(id);
   };
@@ -52,7 +50,7 @@ void format_guard::ask(node_id id, uint64_t hash, const peer_actor& link) {
 }
 
 void format_guard::learn(node_id id, uint64_t hash, std::string description) {
-  const bool is_other = !description.empty() && node_.format->is_other_program(description);
+  const bool is_other = node_.format->is_other_program(description);
   members_[id] = {hash, std::move(description), is_other};
   asked_.erase(id);
   may_switch_ = false;
@@ -108,7 +106,7 @@ bool format_guard::dissents(node_id id) const {
 }
 
 bool format_guard::is_ready() const {
-  if (!node_.format || filter_ || !opening_.empty()) return true;
+  if (!node_.format || filter_ || readers_) return true;
   const auto agrees = [this](node_id id) { return described(id) != nullptr && !dissents(id); };
   return decision_ && protocol_.members().satisfied(core::quorum_kind::write, agrees) &&
          (!grace_.armed() || has_heard_all());
@@ -127,25 +125,15 @@ std::string format_guard::objection_to(node_id id) const {
   return asked_.contains(id) ? "has not described its types yet" : "";
 }
 
-// A new cluster does not wait for a founder that is down before it uses the formats that bar no
-// release. Its groups would otherwise begin with the same ids for their outputs.
-cluster_version format_guard::usable_version() const {
-  const auto recorded = protocol_.members().version();
-  if (!skips_silent_members_ || offers_.needs_order(node_.versions)) return recorded;
-  return std::max(recorded, last_version_without_barrier);
-}
-
 // A member with another program must not keep the rest from writing. It exits at the first command.
+// Nor must a founder that is down.
 command_format::readers format_guard::readers() const {
   const auto& members = protocol_.members();
-  const bool has_all = skips_silent_members_ || has_heard_all();
-  const auto cluster = usable_version();
-  command_format::readers found{.may_upgrade = has_all && cluster >= cluster_version::envelopes,
-                                .has_all = has_all,
+  command_format::readers found{.has_all = protocol_.is_first() || has_heard_all(),
                                 .version = version_,
                                 .founding = members.founding().value,
                                 .decision = decision_.value_or(""),
-                                .cluster = cluster,
+                                .cluster = members.version(),
                                 .may_switch = may_switch_ && has_heard_all()};
   for (const auto& [id, m] : members_)
     if (id != node_.id && members.contains(id) && m.description && !m.is_other_program)
@@ -157,7 +145,7 @@ command_format::readers format_guard::readers() const {
 void format_guard::review() {
   if (!node_.format) return;
   filter_ = nullptr;
-  opening_.clear();
+  readers_ = nullptr;
   auto found = node_.format->review_members(readers());
   refused_ = std::move(found.refused);
   is_undecided_ = found.is_undecided;
@@ -192,15 +180,12 @@ format_guard::filtered format_guard::filter(frames_view commands, machine_versio
   return result;
 }
 
-bool format_guard::logs_outcomes() const {
-  return node_.format && protocol_.members().version() >= cluster_version::outcomes &&
-         node_.format->logs_outcomes();
-}
-
-const frames& format_guard::opening(machine_version version) {
-  if (!has_news(version)) return opening_;
+std::shared_ptr<const command_format::readers> format_guard::readers_of_outcomes(
+    machine_version version) {
+  TROUPE_CHECK(logs_outcomes() && is_ready(), "an evaluation needs the members' descriptions");
+  if (!has_news(version)) return readers_;
   version_ = version;
-  return opening_ = node_.format->opening_for(readers());
+  return readers_ = std::make_shared<const command_format::readers>(readers());
 }
 
 void format_guard::on_decided(std::string_view decision) {
@@ -211,7 +196,7 @@ void format_guard::on_decided(std::string_view decision) {
 void format_guard::allow_switch() {
   if (!awaits_switch()) return;
   may_switch_ = true;
-  opening_.clear();
+  readers_ = nullptr;
   changed_();
 }
 

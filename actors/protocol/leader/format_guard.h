@@ -9,13 +9,13 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "actors/command_format.h"
 #include "actors/core/leadership.h"
-#include "actors/core/versions.h"
 #include "actors/protocol/board/problem_slot.h"
 #include "actors/protocol/context/node_context.h"
 #include "actors/protocol/messages/alarm.h"
@@ -29,10 +29,8 @@ class format_guard {
 
   // `changed` is called when is_ready or has_news may have another answer.
   format_guard(self_ptr self, const node_context& node, const core::leadership& protocol,
-               const core::version_offers& offers, std::function<void()> changed);
+               std::function<void()> changed);
 
-  // The log has no commands yet. A founder that is silent until then is not waited for any more.
-  void await_founders(instant until);
   void hear(node_id from, uint64_t hash, const std::function<peer_actor()>& link);
   void on_membership() { review(); }
   // The machine has applied the entries of all earlier leaders, so it knows their last decision.
@@ -58,10 +56,10 @@ class format_guard {
 
   // -- while the log has outcomes (command_format::logs_outcomes) --
 
-  bool logs_outcomes() const;
-  // Whether the next opening may differ from the last one, and so lead to a decision.
-  bool has_news(machine_version version) const { return opening_.empty() || version != version_; }
-  const frames& opening(machine_version version);
+  bool logs_outcomes() const { return node_.format && node_.format->logs_outcomes(); }
+  // Whether the readers may have changed since the last evaluation, which may lead to a decision.
+  bool has_news(machine_version version) const { return !readers_ || version != version_; }
+  std::shared_ptr<const command_format::readers> readers_of_outcomes(machine_version version);
   void on_decided(std::string_view decision);
   // Sets command_format::readers::may_switch, until a member has another program.
   void allow_switch();
@@ -80,19 +78,16 @@ class format_guard {
   bool has_heard_all() const;
   bool dissents(node_id id) const;
   void ask_for_decision();
-  cluster_version usable_version() const;
   command_format::readers readers() const;
   void review();
 
   self_ptr self_;
   const node_context& node_;
   const core::leadership& protocol_;
-  const core::version_offers& offers_;
   std::function<void()> changed_;
   std::map<node_id, member> members_;
   std::set<node_id> asked_;  // their descriptions are missing, also after a request has failed
   alarm grace_;
-  bool skips_silent_members_ = false;  // see await_founders
 
   state_machine_actor machine_;  // null until it is asked
   alarm ask_again_;
@@ -101,8 +96,8 @@ class format_guard {
   bool repeats_decision_ = false;        // the log may lack it
   frames unlogged_;                      // decisions that the filter has just made
   command_format::filter filter_;        // null: to be made again
-  machine_version version_;              // as when the filter or the opening was made
-  frames opening_;                       // empty: to be made again
+  machine_version version_;              // as when the filter or `readers_` was made
+  std::shared_ptr<const command_format::readers> readers_;  // null: to be made again
   bool may_switch_ = false;
   std::map<node_id, std::string> refused_;
   bool is_undecided_ = false;  // as in member_review

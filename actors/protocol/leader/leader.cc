@@ -33,16 +33,15 @@ leader::leader(handle::pointer self, options o)
       times_(node().board->measured()),
       evaluations_(work_, {std::bind_front(&leader::gather, this),
                            std::bind_front(&leader::await_round, this)}),
-      formats_(self, node(), protocol_, offers_, [this] { evaluator_.on_formats_changed(); }),
-      clock_(part(), offers_,
-             {.must_tell = [this] { tell_time(); },
-              .has_jumped = [this] { on_clock_jumped(); },
-              .may_be_due =
-                  [this] {
-                    tell_time_if_due();
-                    release_unused_permit();
-                  },
-              .may_be_right = [this] { on_seal(); }}),
+      formats_(self, node(), protocol_, [this] { evaluator_.on_readiness_changed(); }),
+      clock_(part(), {.must_tell = [this] { tell_time(); },
+                      .has_jumped = [this] { on_clock_jumped(); },
+                      .may_be_due =
+                          [this] {
+                            tell_time_if_due();
+                            release_unused_permit();
+                          },
+                      .may_be_right = [this] { on_seal(); }}),
       members_(part(), log_, offers_,
                {.seal_commands =
                     [this] {
@@ -109,7 +108,8 @@ void leader::begin() {
     write_entry(batch_kind::blank, {});
   }
   TROUPE_CHECK(!uncommitted_.empty(), "a leadership begins with an entry of its own");
-  if (const auto until = clock_.await_members()) formats_.await_founders(*until);
+  TROUPE_CHECK(protocol_.members().version() >= cluster_version::oldest_peer,
+               "no command is logged in the formats of an older release");
   switch_if_agreed();
   watch();
 }
@@ -143,7 +143,7 @@ caf::result<outcome> leader::on_propose(propose& m) {
   if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, relief_.why_no_space()};
   if (transfer().is_closed()) return outcome{m.id, raft_errc::busy};
   if (const auto why = refuse_now(bytes); why != raft_errc::none) return outcome{m.id, why};
-  if (machines_.is_too_old()) return outcome{m.id, raft_errc::busy};
+  if (machines_.is_too_old() && !founders_.is_on()) return outcome{m.id, raft_errc::busy};
   if (m.only_under && m.only_under != options_.elected.leader)
     return outcome{m.id, raft_errc::not_leader, node().id, {}, {}};
   if (gathering_.size() + bytes > batch::max_size && !clock_.is_right())
@@ -248,8 +248,6 @@ void leader::seal(batch_kind kind) {
   const auto time = evaluation ? clock_.seal(evaluation->time) : clock_.seal(at);
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
   if (kind == batch_kind::commands) offers_.on_commands();
-  if (!time)
-    for (auto& c : sealed.claims) c.older = clock_.member_without_time();
   if (tracing()) write_spans::on_sealed(*tracing(), sealed);
   const auto b = sealed.what;
   evaluations_.on_sealed(*b);
@@ -379,6 +377,7 @@ void leader::on_acked(const acked& m) {
   // These wait for answers, whether they commit anything or not.
   if (reads_.has_unconfirmed()) confirm_reads();
   if (members_.awaits_followers()) members_.tend();
+  if (founders_.on_progress()) on_founder_wait_ended();
   if (transfer()) handover_.step();
   if (sleep_) sleep_->on_acked(m, at);
 }
@@ -410,6 +409,7 @@ void leader::commit(std::optional<log_index> committed, instant now) {
   want_seal();
   release_reads();
   members_.tend();
+  if (founders_.on_progress()) on_founder_wait_ended();
   machines_.on_commit();
   if (uncommitted_.empty() && gathering_.empty()) notice_.on_commit(self_, now);
 }

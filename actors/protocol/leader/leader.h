@@ -24,6 +24,7 @@
 #include "actors/protocol/leader/evaluator.h"
 #include "actors/protocol/leader/followers.h"
 #include "actors/protocol/leader/format_guard.h"
+#include "actors/protocol/leader/founder_wait.h"
 #include "actors/protocol/leader/handover.h"
 #include "actors/protocol/leader/leader_admission.h"
 #include "actors/protocol/leader/leader_clock.h"
@@ -114,6 +115,7 @@ class leader {
   void on_report(const acked& m, instant at);
   void on_forgot(const forgot& m);
   void switch_if_agreed();
+  void on_founder_wait_ended();
   void recount_space();
   caf::result<admin_reply> on_admin(const admin_request& m);
   void on_disk_news(const disk_news& m);
@@ -163,7 +165,9 @@ class leader {
   relief relief_;
   handover handover_;
   machine_orders machines_;
-  evaluator evaluator_{part(), evaluations_, formats_, clock_, machines_, evaluator_events()};
+  founder_wait founders_{part(), offers_, members_};
+  evaluator evaluator_{part(),    evaluations_, formats_,          clock_,
+                       machines_, founders_,    evaluator_events()};
   std::optional<sleep_control> sleep_;
   alarm watch_;
   instant published_;

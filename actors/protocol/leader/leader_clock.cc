@@ -4,33 +4,20 @@
 
 namespace troupe {
 
-leader_clock::leader_clock(leader_part part, const core::version_offers& offers, events on)
+leader_clock::leader_clock(leader_part part, events on)
     : leader_part(std::move(part)),
       on_(std::move(on)),
-      time_(protocol_, offers,
-            {options_.clock, options_.time_offset, static_cast<bool>(options_.log.purged()),
-             node().format != nullptr},
+      time_(protocol_,
+            {options_.clock, options_.time_offset, static_cast<bool>(options_.log.purged())},
             reading(now())) {}
 
-std::optional<instant> leader_clock::await_members() {
-  if (time_.runs()) return std::nullopt;
-  const auto deadline = now() + timing().election_timeout_max;
-  time_.await_members();
-  members_alarm_.set(self_, deadline);
-  return deadline;
-}
-
-void leader_clock::on_follower(node_id from, instant at) {
+void leader_clock::on_follower(instant at) {
   const auto agreed = time_.agreed(reading(at));
   const bool is_news = time_.learn(agreed);
   // This comes first, or the commands that have waited for the clocks would hide the jump.
   if (time_.is_behind(at, agreed)) on_.has_jumped();
   if (is_news) on_.may_be_right();
-  if (time_.has_early_time() && !time_.runs() && time_.due()) on_.must_tell();
-  if (time_.on_member_answered(from)) {
-    members_alarm_.cancel();
-    on_.may_be_right();
-  }
+  if (time_.is_right() && !time_.runs() && time_.due()) on_.must_tell();
 }
 
 void leader_clock::on_applied(const applied& m) {
@@ -44,10 +31,6 @@ void leader_clock::on_applied(const applied& m) {
 
 void leader_clock::on_tick(const tick& t) {
   if (due_alarm_.on_tick(self_, t)) on_.may_be_due();
-  if (members_alarm_.on_tick(self_, t)) {
-    time_.give_up_members();
-    on_.may_be_right();
-  }
 }
 
 void leader_clock::compare_clocks() {

@@ -24,13 +24,10 @@ class leader_clock : leader_part {
     std::function<void()> may_be_right;  // ask is_right()
   };
 
-  leader_clock(leader_part part, const core::version_offers& offers, events on);
+  leader_clock(leader_part part, events on);
 
-  // In a log without a time, commands wait until the members have said whether they can read one.
-  // Returns the end of that wait, or nothing if the log has a time.
-  std::optional<instant> await_members();
-  // A follower has reported its clock and its versions.
-  void on_follower(node_id from, instant at);
+  // A follower has reported its clock.
+  void on_follower(instant at);
   void on_applied(const applied& m);
   void on_tick(const tick& t);
   // Brings the offset up to date, on the board and at the followers.
@@ -55,7 +52,6 @@ class leader_clock : leader_part {
   instant undue_until(instant at) const { return time_.undue_until(at); }
   const core::clock_jumps& known_jumps() const { return time_.known_jumps(); }
   bool is_untold() const { return time_.is_untold(); }
-  node_id member_without_time() const { return time_.member_without_time(); }
   log_index told_at() const { return time_.told_at(); }
   instant resumed() const { return time_.resumed(); }
   const std::optional<std::chrono::seconds>& known_offset() const { return time_.known_offset(); }
@@ -66,7 +62,7 @@ class leader_clock : leader_part {
   const events on_;
   core::timekeeper time_;
   clock_watch skew_;
-  alarm due_alarm_, members_alarm_;
+  alarm due_alarm_;
 };
 
 }  // namespace troupe

@@ -187,19 +187,5 @@ TEST_F(leader_barrier_test, a_learner_without_the_cluster_version_does_not_becom
   EXPECT_EQ(reply->why, "the new quorum needs node 2, which does not support cluster version 999");
 }
 
-class leader_before_settings_test : public leader_test {
- protected:
-  leader_before_settings_test() : leader_test({.cluster = last_version_without_barrier}) {}
-};
-
-TEST_F(leader_before_settings_test, a_member_gets_no_setting_that_an_older_leader_would_drop) {
-  for (const core::member& joining : {core::member{.address = "two", .never_campaigns = true},
-                                      core::member{.address = "two", .data = "x"}})
-    EXPECT_EQ(
-        order(change_members{{{core::member_change::kind::add_nodes, {{node_id(2), joining}}}}}),
-        raft_errc::not_allowed);
-  EXPECT_EQ(order(core::member_change::kind::add_nodes, node_id(2), "two"), raft_errc::none);
-}
-
 }  // namespace
 }  // namespace troupe

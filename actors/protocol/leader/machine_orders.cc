@@ -27,14 +27,17 @@ void machine_orders::on_applied(machine_version version) {
 }
 
 void machine_orders::switch_if_agreed(instant now) {
-  const auto& supported = node_.versions.supported;
-  if (!is_known_ || version_ >= supported.newest) return;
+  if (!is_known_ || version_ >= node_.versions.supported.newest) return;
   const auto& members = protocol_.members();
-  auto to = is_too_old() ? offers_.common(members, now) : offers_.automatic(members, now);
-  // Nothing can be written until this switch, so it does not wait for members that are down.
-  if (!to && is_too_old() && now >= elected_at_ + node_.config.timing.lease() &&
-      offers_.is_unopposed(supported.oldest, members, now))
-    to = supported.oldest;
+  auto to = offers_.automatic(members, now);
+  // Nothing can be written until this switch, so it waits neither for an order nor, for long, for
+  // members that are down.
+  if (const auto needed = node_.oldest_served_version; is_too_old() && to < needed) {
+    const bool has_waited = now >= elected_at_ + node_.config.timing.lease();
+    if (has_waited ? offers_.is_unopposed(needed, members, now)
+                   : offers_.common(members, now) >= needed)
+      to = needed;
+  }
   if (to > version_) write_switch(to);
 }
 

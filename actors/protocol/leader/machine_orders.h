@@ -28,8 +28,8 @@ class machine_orders {
 
   // At the end of the log. It may be an earlier one until the first call of on_applied.
   machine_version version() const { return version_; }
-  // No machine of this program could apply a command now.
-  bool is_too_old() const { return version_ < node_.versions.supported.oldest; }
+  // This program takes no command under that version.
+  bool is_too_old() const { return version_ < node_.oldest_served_version; }
 
   void on_news(const machine_news& m);
   // The machine has applied the entries of all earlier leaders.

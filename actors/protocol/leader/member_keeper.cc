@@ -5,7 +5,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/command_format.h"
 #include "proto/check.h"
 #include "proto/trace.h"
 
@@ -22,7 +21,8 @@ member_keeper::member_keeper(leader_part part, const core::log_view& log,
 
 // It names the data directories of the nodes that voted, if the cluster does not know them. So
 // before anything else is committed, none of these nodes can come back empty and vote again. It
-// also has the addresses of members that were found elsewhere, and the founding id.
+// also has the addresses of members that were found elsewhere, the founding id, and a cluster
+// version of at least `oldest_peer`.
 bool member_keeper::write_first_entry() {
   if (directories_.knows_incarnations())
     tend();
@@ -176,19 +176,14 @@ void member_keeper::announce_founding() {
 // -- the cluster version --------------------------------------------------------------------------
 
 // Every membership carries it, so a rise often needs no entry of its own.
-//
-// A new log of outcomes waits for no founder. Its handlers need not be deterministic, so a single
-// request in the log could make the replicas differ.
 cluster_version member_keeper::next_version() const {
   const auto& members = protocol_.members();
   if (members.version() >= node().versions.cluster) return members.version();
-  const bool begins_with_outcomes =
-      protocol_.is_first() && node().format && node().format->logs_outcomes();
   auto automatic = offers_.automatic_cluster_version(members, now());
   if (const auto& hosts = node().policy->pulses)
-    automatic = std::min(automatic, hosts->version_for_others(members));
-  return std::max({members.version(), automatic,
-                   begins_with_outcomes ? cluster_version::outcomes : cluster_version::none});
+    automatic = std::min(automatic, offers_.is_new() ? hosts->version_for_new_group()
+                                                     : hosts->version_for_others(members));
+  return std::max({members.version(), automatic, cluster_version::oldest_peer});
 }
 
 void member_keeper::raise_version() {
@@ -198,8 +193,8 @@ void member_keeper::raise_version() {
 
 // A learner that has the entries before the rise may seem caught up, but exits at the next one.
 std::string member_keeper::objection_to(node_id id) const {
-  const auto version = protocol_.members().version(), supported = offers_.supported_by(id);
-  if (supported != cluster_version::none && is_barred_from(version, supported))
+  const auto version = protocol_.members().version();
+  if (offers_.supported_by(id).value_or(version) < version)
     return absl::StrCat("does not support cluster version ", cluster_version_number(version));
   return leader_.objection_to(id);
 }

@@ -39,6 +39,7 @@ class member_keeper : leader_part {
   bool awaits_followers() const {
     return change_ || directories_.has_news() || lacks_founding() || may_raise_version();
   }
+  bool may_raise_version() const { return next_version() > protocol_.members().version(); }
   bool doubts_own_address() const { return address_.is_in_doubt(protocol_.members()); }
 
   // Writes the leader's first entry if a membership has to be recorded. Returns whether it has.
@@ -71,7 +72,6 @@ class member_keeper : leader_part {
   core::founding_id choose_founding();
   void announce_founding();
   cluster_version next_version() const;
-  bool may_raise_version() const { return next_version() > protocol_.members().version(); }
   std::string objection_to(node_id id) const;
 
   const core::log_view& log_;

@@ -35,16 +35,10 @@ std::optional<admin_reply> membership_change::refusal(const change_members& orde
   return std::nullopt;
 }
 
-// A leader of an older release would drop the settings. New voters catch up before they vote.
+// New voters catch up before they vote.
 std::string membership_change::obstacle_to_settings(const core::membership& goal,
                                                     instant now) const {
-  const auto has_settings = [](const core::membership& m) {
-    return std::ranges::any_of(m.nodes(), [](const auto& n) { return n.second.has_settings(); });
-  };
   const auto& members = protocol_.members();
-  if (has_settings(goal) && !has_settings(members) &&
-      members.version() < cluster_version::member_settings)
-    return "this requires cluster version 5; upgrade all members first";
   const auto voters = goal.voters();
   const auto may_lead = [&](node_id id) { return goal.may_lead(id); };
   const auto can_lead = [&](node_id id) {

@@ -32,12 +32,10 @@ bool relief::has_unreported_evaluation() const {
   return e && node().format && now() < e->began + core::suspect_table::report_interval;
 }
 
-// Only a version with a barrier keeps out the releases whose followers do not report their machine.
 bool relief::would_pause(node_id successor) const {
   constexpr uint64_t max_unapplied = 5000;
   const log_index own = node().facts->machine.applied;
-  return can_serve() && protocol_.members().version() > last_version_without_barrier &&
-         own > machine_.applied_at(successor) + max_unapplied;
+  return can_serve() && own > machine_.applied_at(successor) + max_unapplied;
 }
 
 void relief::on_machine_state(const machine_state& m) {

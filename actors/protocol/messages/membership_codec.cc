@@ -3,7 +3,6 @@
 #include "absl/strings/str_cat.h"
 #include "actors/core/quorum_text.h"
 #include "actors/protocol/messages/membership_proto.h"
-#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 
 namespace troupe {
@@ -26,8 +25,14 @@ std::optional<core::quorum> read_quorum(const proto::Quorum& in, size_t depth) {
   return core::quorum(std::move(children), in.read_threshold(), in.write_threshold());
 }
 
+// A release before 0.6.0 would ignore the cluster version, and misread the log. It cannot decode a
+// last quorum without children, so in the log and in snapshots that makes it exit.
+bool has_barrier(const proto::Membership& members) {
+  return wire::version_of(members.cluster_version()) >= cluster_version::outcomes;
+}
+
 std::string stored_form(proto::Membership members) {
-  wire::add_barrier(members);
+  if (has_barrier(members)) members.add_configs();
   return members.SerializeAsString();
 }
 
@@ -101,7 +106,9 @@ std::string encode_membership(const core::membership& members) {
 std::optional<core::membership> decode_membership(std::string_view bytes) {
   proto::Membership message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return std::nullopt;
-  wire::remove_barrier(message);
+  auto& configs = *message.mutable_configs();
+  if (has_barrier(message) && !configs.empty() && configs.rbegin()->children().empty())
+    configs.RemoveLast();
   return from_proto(message);
 }
 

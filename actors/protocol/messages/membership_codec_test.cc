@@ -125,5 +125,28 @@ TEST(membership_codec, the_first_batch_is_a_valid_batch_that_nobody_wrote) {
   EXPECT_EQ(decode_membership(*(*parsed)->entries().begin()), members);
 }
 
+core::membership membership_of_version(cluster_version v) {
+  auto members = core::membership::of_majority({{node_id(1), "a"}});
+  members.set_version(v);
+  return members;
+}
+
+TEST(membership_codec_test, a_release_without_cluster_versions_cannot_decode_a_stored_membership) {
+  const auto is_read_by_it = [](std::string_view stored) {
+    proto::Membership message;
+    return message.ParseFromString(std::string(stored)) && from_proto(message);
+  };
+  const auto members = membership_of_version(cluster_version::oldest_peer);
+  const auto stored = encode_membership(members);
+  EXPECT_FALSE(is_read_by_it(stored));
+  EXPECT_FALSE(is_read_by_it(*first_batch(members, 0, members.version())->entries().begin()));
+  EXPECT_EQ(decode_membership(stored), members);
+}
+
+TEST(membership_codec_test, the_version_of_copied_members_does_not_change_the_id_of_a_cluster) {
+  EXPECT_EQ(first_batch(membership_of_version(cluster_version::newest))->checksum(),
+            first_batch(membership_of_version(cluster_version::none))->checksum());
+}
+
 }  // namespace
 }  // namespace troupe

@@ -94,9 +94,6 @@ struct outcome {
   // With code none there is one for each command or query, else none. A read gets those that fit.
   frames results;
   leader_id under;  // the leadership that put a write into the log; {under, index} is its log id
-  // Not 0: the batch of a write has no time, because this member may be of a version that could not
-  // read it. Then the machine may know a command and still refuse it.
-  node_id older;
 };
 
 // -- to log_store --------------------------------------------------------------------------------
@@ -228,7 +225,7 @@ struct backup_request {
   snapshot_name of;  // empty: the newest; one that was replaced can be read to its end
   uint64_t offset = 0;
   group_id group = {};
-  // Asks for whole batches of the log from this entry on instead. Not before release 0.6.0.
+  // Asks for whole batches of the log from this entry on instead.
   log_index log_from = {};
 };
 // Without bytes, the snapshot ends here. The answer is not_allowed when there is no such snapshot.
@@ -247,7 +244,6 @@ struct claim {
   uint32_t count = 0;
   size_t bytes = 0;     // of their frames
   bool notify = false;  // of the commit
-  node_id older;        // as in outcome
   // Of a sampled write: its whole way, and the stage that it is in.
   std::shared_ptr<open_span> span = {}, stage = {};
 };
@@ -290,8 +286,8 @@ struct hash_log {
   std::optional<log_index> results_after = {};  // asks for the marks of the results instead
 };
 struct log_hash {
-  std::optional<uint64_t> hash;                 // none: the entry is not applied, or was purged
-  std::vector<core::result_mark> results = {};  // none: a release before 0.6.0
+  std::optional<uint64_t> hash;  // none: the entry is not applied, or was purged
+  std::vector<core::result_mark> results = {};
 };
 // Internal to state_machine: compute more of a digest.
 struct digest_more {};
@@ -508,7 +504,7 @@ struct admin_reply {
 struct status_request {
   node_id of;  // a member that the node asks in its turn; 0: the node itself
   group_id group = {};
-  // A warning from a member of that cluster. A release before 0.6.0 ignores it.
+  // A warning from a member of that cluster.
   std::optional<core::suspect> suspect = {};
   uint64_t cluster = 0;
 };

@@ -6,7 +6,6 @@
 #include <google/protobuf/arena.h>
 
 #include "actors/protocol/messages/messages.h"
-#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 
 namespace troupe::wire {
@@ -188,7 +187,6 @@ bool decode(received bytes, core::append_reply& m) {
   on_stack<proto::AppendReply> header;
   auto& h = *header;
   if (!parse(bytes, 0, h) || !proto::AppendReply::Verdict_IsValid(h.verdict())) return false;
-  complete(h);
   m = {get(h.session()),
        h.round(),
        static_cast<core::verdict>(h.verdict()),
@@ -342,7 +340,6 @@ parts encode(const outcome& m) {
   h.set_index(m.index.value);
   h.set_count(m.results.size());
   if (m.under) put(m.under, h.mutable_under());
-  h.set_older(m.older.value);
   return {h.SerializeAsString(), {&m.results.bytes()}};
 }
 
@@ -355,7 +352,6 @@ bool decode(received bytes, outcome& m) {
   m.leader = node_id(h.leader());
   m.index = log_index(h.index());
   m.under = get(h.under());
-  m.older = node_id(h.older());
   return take(bytes, h.count(), m.results);
 }
 

@@ -1,7 +1,6 @@
 // The operators' messages.
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/protocol/messages/messages.h"
-#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 
 namespace troupe::wire {
@@ -26,20 +25,8 @@ bool get(const proto::MemberChange& in, core::member_change& change) {
   return quorum.has_value();
 }
 
-// An older release would ignore the settings of a node that joins, but refuses an unknown kind.
-void keep_from_older_releases(const change_members& m, proto::ChangeMembers* out) {
-  using kind = core::member_change::kind;
-  bool has_settings = false;
-  for (const auto& change : m.changes) {
-    if (change.what > kind::set_priorities) return;
-    for (const auto& [id, node] : change.nodes) has_settings |= node.has_settings();
-  }
-  if (has_settings) put(core::member_change{kind::set_data}, out->add_changes());
-}
-
 void put(const change_members& m, proto::ChangeMembers* out) {
   for (const auto& change : m.changes) put(change, out->add_changes());
-  keep_from_older_releases(m, out);
   out->set_retain(m.retain);
   if (m.only_if.leader) put(*m.only_if.leader, out->mutable_leader());
   if (m.only_if.last_log) put(*m.only_if.last_log, out->mutable_last_log());
@@ -366,8 +353,7 @@ void put(const status& m, proto::StatusReply* out) {
   out->set_is_erasing(m.is_erasing);
 }
 
-std::optional<status> get(proto::StatusReply& in) {
-  complete(in);
+std::optional<status> get(const proto::StatusReply& in) {
   auto members = from_proto(in.membership());
   auto committed_members = from_proto(in.committed_membership());
   if (!members || !committed_members) return std::nullopt;

@@ -16,14 +16,6 @@ TEST(contact_test, the_id_and_the_data_directory_must_be_those_of_the_member) {
   }
 }
 
-TEST(contact_test, an_older_version_tells_its_data_directory_in_its_membership) {
-  status s{.id = learner, .members = core::membership({}, {{learner, {.incarnation = 7}}})};
-  s.machine.offer.cluster = cluster_version::none;  // such a release does not send it
-  ASSERT_TRUE(wire::decode({wire::encode(s).header, {}}, s));
-  EXPECT_TRUE((contact{learner, {}, 7, true}.is_sender_of(s)));
-  EXPECT_FALSE((contact{learner, {}, 8, false}.is_sender_of(s)));
-}
-
 // The member is not registered yet, or tells no incarnation.
 TEST(contact_test, the_id_alone_is_enough_only_at_the_known_address) {
   for (const auto& [known, told] : {std::pair(0U, 7U), {7U, 0U}, {0U, 0U}}) {

@@ -78,7 +78,8 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
 
 caf::result<core::transfer_reply> server::on_transfer_request(const core::transfer_request& m) {
   wake();
-  const bool is_able = !leader_ && !guard_.holds_back() && !space_.is_full();
+  const bool is_able =
+      !leader_ && !guard_.holds_back() && !releases_.holds_back() && !space_.is_full();
   if (!is_able || !core::accepts_transfer(m, voter_, roster_, !state_repairer_.state_missing()))
     return core::transfer_reply{false};
   TROUPE_EVENT(info) << "node " << node().id << " starts an election: node " << m.leader.leader.node
@@ -90,7 +91,7 @@ caf::result<core::transfer_reply> server::on_transfer_request(const core::transf
 // -- elections ------------------------------------------------------------------------------------
 
 bool server::may_campaign() const {
-  return !guard_.holds_back() && core::may_campaign(voter_, roster_);
+  return !guard_.holds_back() && !releases_.holds_back() && core::may_campaign(voter_, roster_);
 }
 
 bool server::campaigns_by_itself() const {

@@ -186,6 +186,7 @@ caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
     return refuse(known_leader(),
                   absl::StrCat("another node leads; `ctl transfer ", who.value, "`"));
   if (guard_.holds_back()) return refuse({}, "it has just started at a new address; try again");
+  if (releases_.holds_back()) return refuse({}, "no quorum has told its release yet; try again");
   if (!may_campaign())
     return refuse({},
                   voter_.lacks_entries()

@@ -64,7 +64,6 @@ void result_comparer::begin_comparison() {
       answer_timeout);
 }
 
-// A member of a release before 0.6.0 has no marks.
 void result_comparer::ask(node_id id, const std::vector<core::result_mark>& own) {
   const auto peer = peers_.find(id);
   const auto& pulses = node_.policy->pulses;

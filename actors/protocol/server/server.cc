@@ -239,6 +239,7 @@ void server::adopt_membership() {
   if (!members.empty()) founder_.on_membership();
   whereabouts_.on_membership();
   peers_.update(located_members());
+  releases_.on_membership();
   const bool took_part = std::exchange(takes_part_, members.empty() || members.contains(node().id));
   // A log that comes in may contain a removal from long ago, which is committed.
   if (took_part && !takes_part_ && voter_.committed() < members_at_.index)
@@ -290,7 +291,7 @@ void server::on_tick(const tick& t) {
   results_.on_tick(t);
   suspects_.on_tick(t);
   eraser_.on_tick(t);
-  if (guard_.on_tick(t, static_cast<bool>(leader_))) {
+  if (guard_.on_tick(t, static_cast<bool>(leader_)) || releases_.on_tick(t)) {
     settle();
     if (sleep_ && !known_leader() && campaigns_by_itself()) sleep_->await_permission();
   }

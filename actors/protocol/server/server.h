@@ -30,6 +30,7 @@
 #include "actors/protocol/server/log_repairer.h"
 #include "actors/protocol/server/machine_feed.h"
 #include "actors/protocol/server/own_leader.h"
+#include "actors/protocol/server/release_guard.h"
 #include "actors/protocol/server/request_router.h"
 #include "actors/protocol/server/result_comparer.h"
 #include "actors/protocol/server/server_part.h"
@@ -207,6 +208,7 @@ class server {
   result_comparer results_;
   suspect_reporter suspects_;
   directory_guard guard_;
+  release_guard releases_{part()};
   whereabouts whereabouts_;
   std::optional<follower_sleep> sleep_;  // only on a host
   request_router router_;

@@ -76,6 +76,9 @@ node_context context_of(caf::actor_system& system, const node_options& options,
   shared.format = options.machine->format();
   shared.versions = {options.machine->supported_versions(), !config.auto_upgrade,
                      hash_of_format(shared.format.get())};
+  shared.oldest_served_version =
+      std::clamp(options.machine->oldest_served_version(), shared.versions.supported.oldest,
+                 shared.versions.supported.newest);
   shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
   shared.board->post(
       [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning.committed; });

@@ -307,7 +307,7 @@ bool state_machine::apply_commands(const batch& b, std::vector<claim>& claims) {
   }
   for (claim& c : claims) {
     TROUPE_CHECK(c.bytes <= rest.size(), "each client's commands lie within the batch");
-    outcome answer{c.id, raft_errc::none, {}, index + (c.count - 1), {}, b.leader(), c.older};
+    outcome answer{c.id, raft_errc::none, {}, index + (c.count - 1), {}, b.leader()};
     if (!apply_run(index, {rest.substr(0, c.bytes), c.count}, answer.results)) return false;
     c.to.deliver(self_, std::move(answer));
     rest.remove_prefix(c.bytes);

@@ -1,9 +1,10 @@
 // Machine versions and digests in whole nodes, in virtual time.
 #include "actors/exactly_once.h"
+#include "actors/programs/sessions/bundle.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/protocol/messages/membership_codec.h"
 #include "actors/protocol/state/bytes_source.h"
-#include "actors/replicated/sessions/bundle.h"
+#include "actors/runtime/compat/mail.h"
 #include "storage/env/memory_env.h"
 
 namespace troupe {
@@ -40,6 +41,8 @@ class storyteller final : public machine {
     return digest_of(begin_snapshot());
   }
   version_range supported_versions() const override { return range_; }
+  machine_version oldest_served_version() const override { return served_from; }
+  machine_version served_from;
   void set_version(machine_version now) override {
     EXPECT_TRUE(range_.contains(now)) << now;
     version_ = now;
@@ -62,6 +65,7 @@ class versions_test : public virtual_raft_test {
  protected:
   ~versions_test() override {
     for (auto& node : nodes_) node.stop();
+    for (auto& server : old_servers) caf::anon_send_exit(server, caf::exit_reason::kill);
     run();
   }
 
@@ -71,6 +75,7 @@ class versions_test : public virtual_raft_test {
   }
   void create(std::initializer_list<uint64_t> ids, version_range range) {
     genesis = members_of(ids);
+    if (has_sole_voter) genesis = {members_of({1}).configs(), genesis.nodes()};
     for (const auto id : ids) {
       disks.push_back(
           {std::make_shared<storage::memory_storage>(), std::make_unique<storage::memory_env>()});
@@ -94,6 +99,7 @@ class versions_test : public virtual_raft_test {
     auto fresh = std::make_shared<storyteller>(range);
     auto& kept = machines[id - 1];
     fresh->on_disk = on_disk;
+    fresh->served_from = served_from;
     if (on_disk && kept) {
       fresh->story = kept->story;
       fresh->reached = kept->reached;
@@ -111,6 +117,30 @@ class versions_test : public virtual_raft_test {
     network_->add(node);
     return node;
   }
+  // As a leader of 0.5.0 has left it: its memberships have no version.
+  void stop_with_old_log() {
+    auto members = leader()->metrics().members;
+    members.set_version(cluster_version::none);
+    for (auto& node : nodes_) node.stop();
+    run();
+    for (auto& [log, files] : disks) {
+      batch_builder entry;
+      entry.add(encode_membership(members));
+      const std::vector last{
+          entry.seal(batch_kind::membership, log->tail().last.leader, log->tail())};
+      ASSERT_EQ(log->append(last), absl::OkStatus());
+    }
+  }
+  // A member of release 0.6.0, which answers only a request for its status.
+  void start_old_release(uint64_t id) {
+    status own{.id = node_id(id)};
+    own.machine.offer.cluster = cluster_version::outcomes;
+    const auto server = old_servers.emplace_back(system_.spawn([own](caf::event_based_actor* self) {
+      compat::set_default_handler(self, [](const compat::content&) { return false; });
+      return caf::behavior{[own](const status_request&) { return own; }};
+    }));
+    network_->add(node_id(id), caf::actor_cast<server_actor>(server));
+  }
   std::string write(std::string_view command) { return got(leader()->write(command)).result; }
   admin_reply order(admin_command command) { return got(leader()->order(std::move(command))); }
 
@@ -119,10 +149,11 @@ class versions_test : public virtual_raft_test {
     std::unique_ptr<storage::memory_env> files;
   };
   std::vector<disk> disks;
+  std::vector<caf::actor> old_servers;
   std::vector<std::shared_ptr<storyteller>> machines;
   core::membership genesis;
-  bool automatic = true, on_disk = false;
-  machine_version sessions_since;
+  bool automatic = true, on_disk = false, has_sole_voter = false;
+  machine_version sessions_since, served_from;
   std::set<log_index> skipped;
 };
 
@@ -211,6 +242,51 @@ TEST_F(versions_test, a_new_cluster_without_the_first_rules_serves_without_a_fou
   EXPECT_EQ(write("a"), "a2 ");
 }
 
+TEST_F(versions_test, an_old_log_gets_the_versions_that_are_served_although_a_member_is_down) {
+  automatic = false;
+  start_all({1, 2, 3}, {});
+  write("a");
+  stop_with_old_log();
+  served_from = machine_version(1);
+  for (const uint64_t id : {1, 2}) nodes_[id - 1] = open(id, {0, 2});
+  await_leader();
+  EXPECT_EQ(leader()->metrics().members.version(), cluster_version::oldest_peer);
+  EXPECT_EQ(leader()->metrics().machine.version, served_from);
+  EXPECT_TRUE(got(leader()->write("b")).ok());
+}
+
+TEST_F(versions_test, a_sole_voter_switches_to_the_served_version_although_its_learner_is_down) {
+  has_sole_voter = true;
+  start_all({1, 2}, {});
+  write("a");
+  stop_with_old_log();
+  served_from = machine_version(1);
+  nodes_[0] = open(1, {0, 2});
+  await_leader();
+  EXPECT_EQ(write("b"), "a0 >1 b1 ");
+}
+
+TEST_F(versions_test, a_node_among_members_that_are_too_old_exits_with_the_upgrade_step) {
+  start_all({1, 2, 3}, {});
+  stop_with_old_log();
+  const auto end_of_log = disks[0].log->tail().last;
+  for (const uint64_t id : {2, 3}) start_old_release(id);
+  nodes_[0] = open(1, {});
+  ASSERT_TRUE(run_until([&] { return nodes_[0].metrics().life == node_life::failed; }));
+  EXPECT_TRUE(nodes_[0].metrics().failure_text.contains("Upgrade to each release in turn"));
+  EXPECT_EQ(nodes_[0].metrics().totals.candidacies, 0U);
+  EXPECT_EQ(disks[0].log->tail().last, end_of_log);
+}
+
+TEST_F(versions_test, a_minority_that_is_too_old_does_not_stop_the_others) {
+  start_all({1, 2, 3}, {});
+  stop_with_old_log();
+  start_old_release(3);
+  for (const uint64_t id : {1, 2}) nodes_[id - 1] = open(id, {});
+  await_leader();
+  EXPECT_TRUE(got(leader()->write("a")).ok());
+}
+
 TEST_F(versions_test, the_cluster_version_of_an_older_log_waits_for_an_order_if_members_want_one) {
   automatic = false;
   start_all({1, 2, 3}, {});
@@ -218,20 +294,9 @@ TEST_F(versions_test, the_cluster_version_of_an_older_log_waits_for_an_order_if_
     return std::ranges::all_of(nodes_, [v](auto& n) { return n.metrics().members.version() == v; });
   };
   EXPECT_TRUE(all_have(cluster_version::newest)) << "a new cluster needs no order";
-  // A leader of 0.5.0 writes memberships without a version.
-  auto members = leader()->metrics().members;
-  members.set_version(cluster_version::none);
-  for (auto& node : nodes_) node.stop();
-  run();
-  for (auto& [log, files] : disks) {
-    batch_builder entry;
-    entry.add(encode_membership(members));
-    const std::vector last{
-        entry.seal(batch_kind::membership, log->tail().last.leader, log->tail())};
-    ASSERT_EQ(log->append(last), absl::OkStatus());
-  }
+  stop_with_old_log();
   restart({{}, {}, {}});
-  EXPECT_TRUE(all_have(cluster_version::none));
+  EXPECT_TRUE(all_have(cluster_version::oldest_peer));
   ASSERT_EQ(order(switch_version{}).code, raft_errc::none);
   EXPECT_TRUE(run_until([&] { return all_have(cluster_version::newest); }, 1s));
 }

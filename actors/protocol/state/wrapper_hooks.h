@@ -8,15 +8,32 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/command_format.h"
 #include "actors/machine.h"
 #include "proto/ids.h"
 
 namespace troupe {
 
+// What a leader logs after its machine has evaluated some commands.
+struct evaluated_commands {
+  // If not empty, the leader logs only this command, and then has the others evaluated again.
+  std::string decision = {};
+  // The outcome of the work that was due, such as timers. It precedes the replacements in the log.
+  std::string due_work = {};
+  frames replacements = {};  // one for each command
+};
+
 class wrapper_hooks {
  public:
   virtual ~wrapper_hooks() = default;
 
+  // Takes the place of machine::evaluate, under the same rules, if the machine's format logs
+  // outcomes. The decision in `members` is not used: the machine has applied the last one.
+  virtual evaluated_commands evaluate_outcomes(machine::moment /*now*/,
+                                               const command_format::readers& /*members*/,
+                                               frames_view commands) {
+    return {.replacements = frames(commands)};
+  }
   // Called before machine::set_time, with the leader of that batch, and whether it is a
   // core::outage_entry.
   virtual void set_leader(leader_id /*leader*/, bool /*follows_outage*/) {}

@@ -1,8 +1,8 @@
 // CAF 0.17's own optional and variant in the state of a replicated actor.
 #include <gtest/gtest.h>
 
-#include "actors/replicated/types/conversion.h"
-#include "actors/replicated/types/describe.h"
+#include "actors/types/conversion.h"
+#include "actors/types/describe.h"
 #include "caf/optional.hpp"
 #include "caf/variant.hpp"
 

@@ -161,10 +161,8 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
 
   void come_back(const caf::error& e) { finish(e); }
   void come_back(Reply reply) {
-    if constexpr (std::is_same_v<Reply, core::append_reply>) {
+    if constexpr (std::is_same_v<Reply, core::append_reply>)
       reply.versions.cluster = net_.version_of(to_);
-      if (reply.versions.cluster < cluster_version::batch_time) reply.clock = {};
-    }
     if constexpr (requires { reply.lease; })
       if (net_.hides_leases()) reply.lease = {};
     finish(net_.recodes() ? recoded(reply) : reply);

@@ -55,7 +55,6 @@ class guest_format final : public command_format {
   }
   std::string decision_query() const override { return inner_->decision_query(); }
   bool logs_outcomes() const override { return inner_->logs_outcomes(); }
-  frames opening_for(const readers& members) const override { return inner_->opening_for(members); }
   member_review review_members(const readers& members) const override {
     return inner_->review_members(members);
   }
@@ -101,13 +100,32 @@ void ledger::apply(log_index first, frames_view commands, frames& results) {
   note();
 }
 
-void ledger::evaluate(moment now, frames_view commands, frames& replacements) {
-  frames of_guest, replaced;
+frames ledger::commands_of_guest(frames_view commands) const {
+  frames found;
   for (const auto command : commands)
-    if (is_for_guest(command)) of_guest.add(command);
-  if (guest_) guest_->evaluate(now, of_guest, replaced);
-  auto next = replaced.begin();
-  for (const auto command : commands) replacements.add(is_for_guest(command) ? *next++ : command);
+    if (is_for_guest(command)) found.add(command);
+  return found;
+}
+
+frames ledger::with_replacements(frames_view commands, frames_view of_guest) const {
+  frames all;
+  auto next = of_guest.begin();
+  for (const auto command : commands) all.add(is_for_guest(command) ? *next++ : command);
+  return all;
+}
+
+void ledger::evaluate(moment now, frames_view commands, frames& replacements) {
+  frames of_guest;
+  if (guest_) guest_->evaluate(now, commands_of_guest(commands), of_guest);
+  replacements.add_all(with_replacements(commands, of_guest));
+}
+
+evaluated_commands ledger::evaluate_outcomes(moment now, const command_format::readers& members,
+                                             frames_view commands) {
+  auto result = hooks_of(*guest_).evaluate_outcomes(now, members, commands_of_guest(commands));
+  if (result.decision.empty())
+    result.replacements = with_replacements(commands, result.replacements);
+  return result;
 }
 
 void ledger::apply_one(log_index at, std::string_view command, frames& results) {

@@ -11,6 +11,7 @@
 #include <functional>
 
 #include "actors/machine.h"
+#include "actors/protocol/state/wrapper_hooks.h"
 
 namespace troupe::sim {
 
@@ -27,7 +28,7 @@ uint64_t decode_command(std::string_view bytes);
 std::string encode_entry(const entry& e);
 entry decode_entry(std::string_view bytes);
 
-class ledger final : public machine {
+class ledger final : public machine, public wrapper_hooks {
  public:
   // The whole state.
   struct state {
@@ -59,6 +60,8 @@ class ledger final : public machine {
   void apply(log_index first, frames_view commands, frames& results) override;
   void query(std::string_view question, frames& results) override;
   void evaluate(moment now, frames_view commands, frames& replacements) override;
+  evaluated_commands evaluate_outcomes(moment now, const command_format::readers& members,
+                                       frames_view commands) override;
   // A snapshot has the last entry and its index.
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
@@ -68,6 +71,9 @@ class ledger final : public machine {
   }
   version_range supported_versions() const override {
     return guest_ ? guest_->supported_versions() : versions_;
+  }
+  machine_version oldest_served_version() const override {
+    return guest_ ? guest_->oldest_served_version() : versions_.oldest;
   }
   std::optional<uint64_t> take_checksum() override {
     return guest_ ? guest_->take_checksum() : std::nullopt;
@@ -93,6 +99,8 @@ class ledger final : public machine {
 
  private:
   bool is_for_guest(std::string_view command) const;
+  frames commands_of_guest(frames_view commands) const;
+  frames with_replacements(frames_view commands, frames_view of_guest) const;
   void apply_one(log_index at, std::string_view command, frames& results);
   void note();
 

@@ -91,11 +91,11 @@ class network {
   void heal() { cut_.clear(); }
   void set_line(node_id from, node_id to, const line& l) { lines_[{from, to}] = {l}; }
 
-  // The node answers leaders as a release that supports only this cluster version.
-  void make_older(node_id id, cluster_version v = cluster_version::first) { older_[id] = v; }
+  // The node answers leaders as one of the last release.
+  void make_older(node_id id) { older_.insert(id); }
   void upgrade(node_id id) { older_.erase(id); }
   cluster_version version_of(node_id id) const {
-    return older_.contains(id) ? older_.at(id) : cluster_version::newest;
+    return older_.contains(id) ? cluster_version::oldest_peer : cluster_version::newest;
   }
 
   // Where clocks drift, a node's timeouts stand for the rate of its clock. No real node could
@@ -146,7 +146,7 @@ class network {
   std::map<node_id, uint64_t> moves_;
   std::set<std::string> deserted_;
   std::set<std::pair<node_id, node_id>> cut_;
-  std::map<node_id, cluster_version> older_;
+  std::set<node_id> older_;
   bool hides_leases_ = false;
   std::map<std::pair<node_id, node_id>, line_in_use> lines_;
 };

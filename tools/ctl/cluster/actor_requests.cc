@@ -12,8 +12,6 @@ absl::StatusOr<program_types> types_of_actor(session& s) {
   if (!leader) return absl::UnavailableError(no_status);
   auto types = program_types::parse(leader->machine.description);
   if (!types) return absl::FailedPreconditionError("the cluster runs no replicated actor");
-  if (types->supported < cluster_version::lives)
-    return absl::FailedPreconditionError(unknown_request);
   return *std::move(types);
 }
 

@@ -5,8 +5,8 @@
 #include <functional>
 #include <utility>
 
-#include "actors/replicated/types/own_request.h"
-#include "actors/replicated/types/program_types.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/description/program_types.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 

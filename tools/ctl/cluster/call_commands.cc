@@ -4,14 +4,16 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/entities/program/shard_requests.h"
-#include "actors/replicated/types/own_request.h"
-#include "actors/replicated/types/program_types.h"
+#include "actors/programs/description/own_request.h"
+#include "actors/programs/description/program_types.h"
 #include "tools/ctl/cluster/actor_requests.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 
 namespace troupe::tools {
 namespace {
+
+using entity_detail::entity_failures;
 
 command_result list_calls(session& s) {
   TROUPE_TRY(types_of_actor(s).status());
@@ -41,7 +43,7 @@ command_result fail_calls(session& s, const std::string& target) {
     return print_result(s.chosen, {{"target", target}, {"failed", failed}}, text_of(failed) + "\n");
   };
   // The target of a replicated actor may not exist, so the caller gives up on its calls by itself.
-  if (types.entities.empty())
+  if (types.keyed.empty())
     return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request,
                           print_failed);
   uint64_t failed = 0;
@@ -64,17 +66,16 @@ struct failure_list {
   std::vector<failure> oldest;
 };
 
-// A leader before 0.7.0 does not know the second query, and sets no call aside.
 absl::StatusOr<failure_list> read_failures(session& s) {
-  TROUPE_TRY(types_of_actor(s).status());
+  TROUPE_TRY_LET(const auto types, types_of_actor(s));
+  if (types.keyed.empty()) return failure_list();
   TROUPE_TRY_LET(const auto events, read_from_actor<entity_failures>(s, {own_request::failures{}}));
-  auto calls = read_from_actor<entity_failures>(
-      s, {entity_detail::for_shard(entity_detail::shard_request::set_aside_calls)});
-  if (absl::IsFailedPrecondition(calls.status())) calls = entity_failures();
-  TROUPE_TRY(calls.status());
-  failure_list all{events.count + calls->count};
+  const own_entry set_aside{
+      entity_detail::for_shard(entity_detail::shard_request::set_aside_calls)};
+  TROUPE_TRY_LET(const auto calls, read_from_actor<entity_failures>(s, set_aside));
+  failure_list all{events.count + calls.count};
   for (const auto& f : events.oldest) all.oldest.push_back({f, f.is_timer ? "timer" : "response"});
-  for (const auto& f : calls->oldest) all.oldest.push_back({f, "call"});
+  for (const auto& f : calls.oldest) all.oldest.push_back({f, "call"});
   return all;
 }
 
@@ -103,7 +104,7 @@ command_result end_failures(session& s, const own_entry& request, const char* fi
   const auto report = [&](uint64_t count) {
     return print_result(s.chosen, {{field, count}}, absl::StrCat(count, text));
   };
-  return write_to_actor(s, request, "failures", "this is no shard of cluster version 5", report);
+  return write_to_actor(s, request, "failures", "this is no shard", report);
 }
 
 command_result retry_failures(session& s) {

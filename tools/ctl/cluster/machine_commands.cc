@@ -10,10 +10,10 @@
 namespace troupe::tools {
 namespace {
 
-// A node of an older release answers for itself, whichever member it is asked about.
 std::optional<status> status_through_node(session& s, node_id who) {
   auto got = s.node.ask<status>(status_request{who}, s.chosen.patience);
-  return got && got->id != who ? status_of_member(s, who) : got;
+  // Another node may have taken the member's address.
+  return got && got->id == who ? got : std::nullopt;
 }
 
 // Asks again while the member is not `finished`: for the timeout, or as long as it `works`.
@@ -25,15 +25,9 @@ std::optional<status> await_member(session& s, node_id who, Finished finished, W
     if (auto last = ask_until(s, ask, over); over(last) || !works(*last)) return last;
 }
 
-// A node passes on only the fields that its own release knows. So a member whose status has lost
-// its cluster version is asked directly.
 member_statuses survey_members(session& s, const status& connected) {
   member_statuses all;
-  for (const auto& [id, member] : connected.members.nodes()) {
-    all[id] = status_through_node(s, id);
-    if (!all[id] || all[id]->machine.offer.cluster != cluster_version::none) continue;
-    if (auto own = status_of_member(s, id)) all[id] = std::move(own);
-  }
+  for (const auto& [id, member] : connected.members.nodes()) all[id] = status_through_node(s, id);
   return all;
 }
 
@@ -53,12 +47,9 @@ void show(const session& s, const printout& p) {
   print_result(s.chosen, s.chosen.json ? p.json + "\n" : p.text);
 }
 
-// A node drops the connection for an order that its release lacks.
 exit_code explain_order(session& s, const std::optional<admin_reply>& reply) {
   if (reply && reply->code != raft_errc::outcome_unknown) return explain(s, reply);
-  return say(unknown,
-             "no answer; the command may or may not take effect. A node of an older release does "
-             "not know it: ask another one, or transfer the leadership");
+  return say(unknown, "no answer; the command may or may not take effect");
 }
 
 exit_code on_versions(session& s) {

@@ -23,7 +23,7 @@ bool may_have_taken_effect(const auto& answer) {
   return !answer || answer->code == raft_errc::none || answer->code == raft_errc::outcome_unknown;
 }
 
-// A host says whether an order has changed it, also after an error. One of release 0.3.0 does not.
+// A host says whether an order has changed it, also after an error.
 bool may_have_changed_host(const host_command& command, const std::optional<admin_reply>& answer) {
   proto::HostRequest request;
   if (request.ParseFromString(command.bytes) && (request.has_list() || request.has_catalog()))

@@ -8,7 +8,7 @@
 
 #include "actors/entities/program/keys.h"
 #include "actors/entities/program/shard_requests.h"
-#include "actors/replicated/effects/call_table.h"
+#include "actors/programs/effects/call_table.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/entities/shard_set.h"

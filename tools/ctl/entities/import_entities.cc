@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "actors/entities/program/shard_requests.h"
-#include "actors/replicated/json/json_parser.h"
+#include "actors/types/json/json_parser.h"
 #include "storage/env/text_file.h"
 #include "tools/ctl/common/progress.h"
 #include "tools/ctl/entities/entity_files.h"

@@ -8,7 +8,7 @@
 
 #include "actors/entities/program/keys.h"
 #include "actors/entities/program/shard_requests.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/groups/host_commands.h"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/hosts/routing.h"
-#include "actors/replicated/types/own_request.h"
+#include "actors/programs/description/own_request.h"
 #include "tools/ctl/common/admin.h"
 
 namespace troupe::tools {

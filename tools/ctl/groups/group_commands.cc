@@ -87,7 +87,7 @@ absl::StatusOr<action> create_group(words w) {
       });
 }
 
-// Hosts of release 0.5.0 do not say that shards are permanent.
+// The host that is asked may lack the kind of a shard.
 absl::Status check_is_not_permanent(session& s, const std::string& group) {
   TROUPE_TRY_LET(const auto own, list_at(s.node, system_group, s.chosen.patience));
   const auto record =

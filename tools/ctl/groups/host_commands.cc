@@ -21,8 +21,7 @@
 namespace troupe::tools {
 namespace {
 
-// Also those whose hosts are all down, and permanent ones that were removed. An older version does
-// not tell.
+// Also those whose hosts are all down, and permanent ones that were removed.
 std::vector<std::string> names_in_catalog(session& s, const host_survey& hosts) {
   proto::HostRequest request;
   request.set_catalog(true);
@@ -206,7 +205,7 @@ absl::StatusOr<action> add_host(words w) {
   });
 }
 
-// For the planner. A host that lacks a kind refuses the move itself, since older ones list none.
+// For the planner. A host that lacks a kind refuses the move itself.
 planning::cluster_state state_of_hosts(const all_groups& found) {
   planning::cluster_state cluster;
   for (const auto& [id, reply] : found.hosts.replies)

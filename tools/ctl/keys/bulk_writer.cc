@@ -5,7 +5,7 @@
 #include <thread>
 #include <utility>
 
-#include "actors/replicated/sessions/retry_queue.h"
+#include "actors/programs/sessions/retry_queue.h"
 #include "storage/try.h"
 #include "tools/ctl/report/report.h"
 #include "tools/node/kv/format/entry.h"

@@ -5,7 +5,7 @@
 #include <random>
 #include <thread>
 
-#include "actors/replicated/sessions/retry_queue.h"
+#include "actors/programs/sessions/retry_queue.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/report/report.h"

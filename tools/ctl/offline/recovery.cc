@@ -5,8 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/operations/join/new_cluster.h"
+#include "actors/programs/sessions/bundle.h"
 #include "actors/protocol/messages/membership_codec.h"
-#include "actors/replicated/sessions/bundle.h"
 #include "proto/text_of.h"
 
 namespace troupe::tools {

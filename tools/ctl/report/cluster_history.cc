@@ -86,7 +86,7 @@ void cluster_history::add(cluster_look now, const std::string& when) {
   for (const auto& [id, node] : now.nodes)
     if (node) committed_ = std::max(committed_, node->committed);
   if (before_) {
-    // A follower may be catching up. An older version tells only of log entries.
+    // A follower may be catching up. Without its counts, the log entries stand in.
     const auto writes = growth(&usage::writes, leader_of(now), *before_);
     add_newest(past_.writes, writes.value_or(earlier ? committed_.value - earlier.value : 0),
                plotted_seconds);

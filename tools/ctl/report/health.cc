@@ -56,7 +56,7 @@ std::string outage_of(const survey& s) {
   }
   if (answers(s.view.leader) && !s.answers.at(s.view.leader).obstacle.empty())
     return s.answers.at(s.view.leader).obstacle;
-  // An older version tells only of its disk.
+  // The leader may not know yet of the other disks.
   const auto not_full = [&](node_id id) { return !answers(id) || !s.answers.at(id).disk.full; };
   const auto stores = [&](node_id id) { return answers(id) && not_full(id); };
   // Where ctl reaches fewer members than the leader does, it assumes that the others have space.

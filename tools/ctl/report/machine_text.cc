@@ -65,9 +65,7 @@ std::string pending_rise_text(const member_statuses& members) {
                            cluster_version_number(newest));
   for (const auto& [id, s] : members)
     if (!s || s->machine.offer.cluster < newest)
-      absl::StrAppend(&text, "; node ", id.value,
-                      s && s->machine.offer.cluster != cluster_version::none ? " lacks it"
-                                                                             : " has not answered");
+      absl::StrAppend(&text, "; node ", id.value, s ? " lacks it" : " has not answered");
   return text;
 }
 

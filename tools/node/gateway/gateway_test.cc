@@ -41,24 +41,15 @@ std::string bulk(const std::string& text) {
   return absl::StrCat("$", text.size(), "\r\n", text, "\r\n");
 }
 
-// Answers a proposal with OK for each command, with one answer less if a command has the word
-// "lost", and as one that node 3 is too old for if it has the word "newer", or as node 4, a leader
-// of an older version, if it has the word "newest". Answers a read with "value", or with 2 MiB if
-// the key is "large".
+// Answers a proposal with OK for each command, and with one answer less if a command has the word
+// "lost". Answers a read with "value", or with 2 MiB if the key is "large".
 caf::behavior node(caf::event_based_actor*, log_of_questions* asked) {
   return {
       [=](const propose& m) {
         asked->add('w', m.commands);
         outcome o{m.id};
-        for (const std::string_view command : m.commands) {
-          if (command.find("newe") != command.npos) {
-            o.under = {term(1), node_id(4)};
-            if (command.find("newer") != command.npos) o.older = node_id(3);
-            o.results.add("-ERR malformed command: unknown operation\r\n");
-          } else if (command.find("lost") == command.npos) {
-            o.results.add("+OK\r\n");
-          }
-        }
+        for (const std::string_view command : m.commands)
+          if (!command.contains("lost")) o.results.add("+OK\r\n");
         return o;
       },
       [=](const read& m) {
@@ -174,23 +165,6 @@ TEST_F(gateway_test, answers_that_do_not_fit_the_questions_are_nobodys) {
     clients[1]->send("SET k v");
   });
   for (const auto& c : clients) EXPECT_THAT(c->read(), testing::StartsWith("UNKNOWN "));
-}
-
-TEST_F(gateway_test, who_sends_what_an_older_member_does_not_know_hears_which_one_that_is) {
-  const auto clients = connect(2);
-  in_one_round([&] {
-    clients[0]->send("SETEX newer 10 v");
-    clients[1]->send("SET k v");
-  });
-  EXPECT_THAT(clients[0]->read(), testing::HasSubstr("until node 3 is upgraded"));
-  EXPECT_EQ(clients[1]->read(), "OK");
-}
-
-TEST_F(gateway_test, who_sends_what_an_older_leader_does_not_know_hears_which_one_that_is) {
-  const auto client = std::move(connect(1)[0]);
-  client->send("SETEX newest 10 v");
-  EXPECT_THAT(client->read(),
-              testing::HasSubstr("until node 4 is upgraded and the cluster has switched"));
 }
 
 TEST_F(gateway_test, what_a_client_sent_before_it_hung_up_is_done) {

@@ -55,28 +55,6 @@ raft_errc outcome_of(const caf::error& e) {
 constexpr read_mode node_read_modes[] = {read_mode::linearizable, read_mode::lease,
                                          read_mode::follower, read_mode::stale};
 
-// A connection asks only for what this version knows. So a machine that does not know it is of an
-// older version, or acts like one because of a member that is (outcome::older).
-bool is_refused_for_older(std::string_view reply) {
-  return reply.starts_with('-') && kv::error_in(reply) == kv::errc::unknown_operation;
-}
-
-// Names the older member: the leader itself, if it spares no other. That one may also be upgraded
-// already, and await the switch of the machine version.
-frames naming_older(const outcome& o) {
-  const node_id older = o.older ? o.older : o.under.node;
-  const std::string who = older ? "node " + std::to_string(older.value) : "the leader";
-  const auto* more = o.older ? " and reachable: it requires a newer version"
-                             : " and the cluster has switched to a later machine version; see "
-                               "`ctl versions`";
-  const auto refusal =
-      resp::error_reply(std::string(kv::refused_for_member) + who + " is upgraded" + more);
-  frames named;
-  for (const auto reply : o.results)
-    named.add(is_refused_for_older(reply) ? std::string_view(refusal) : reply);
-  return named;
-}
-
 template <class Parts>
 uint32_t commands_in(const Parts& parts) {
   uint32_t count = 0;
@@ -213,8 +191,7 @@ void requests::enqueue(redis::read_mode mode, message m, instant now, on_done do
   const bool repeats = mode != redis::read_mode::stale && options_.retries.timeout > duration();
   const auto kind = !repeats                          ? retry_kind::once
                     : std::holds_alternative<read>(m) ? retry_kind::read
-                    : options_.retries.has_sessions() ? retry_kind::bundle
-                                                      : retry_kind::plain_write;
+                                                      : retry_kind::bundle;
   auto& queue = queues_[static_cast<size_t>(mode)];
   auto& added = queue.add(kind, now + options_.retries.timeout);
   added.what = std::move(m);
@@ -238,16 +215,14 @@ void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool
     fail(parts, failure_of(o.code), detail_of(o.code));
   else if (!fits)
     fail(parts, redis::failure::unknown, "the node's reply does not match the request");
-  else if (std::any_of(o.results.begin(), o.results.end(), is_refused_for_older))
-    deliver(parts, o, naming_older(o), writes);
   else
-    deliver(parts, o, o.results, writes);
+    deliver(parts, o, writes);
 }
 
 // Gives each part its share of the results. A read gets those that fit: the first part without all
 // of its own had the answer that did not, and those behind it were not looked at.
-void requests::deliver(const std::vector<part>& parts, const outcome& o, frames_view results,
-                       bool writes) {
+void requests::deliver(const std::vector<part>& parts, const outcome& o, bool writes) {
+  frames_view results = o.results;
   bool full = false;
   for (const auto& p : parts) {
     const auto own = results.first(p.count);

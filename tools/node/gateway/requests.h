@@ -13,8 +13,8 @@
 #include <variant>
 #include <vector>
 
+#include "actors/programs/sessions/retry_queue.h"
 #include "actors/protocol/messages/interfaces.h"
-#include "actors/replicated/sessions/retry_queue.h"
 #include "caf/io/broker.hpp"
 #include "tools/node/gateway/client.h"
 
@@ -23,7 +23,6 @@ namespace troupe::tools {
 struct retry_options {
   duration timeout{0};   // for how long commands are repeated; 0: they are not
   uint64_t session = 0;  // a number that no other gateway has had
-  std::function<bool()> has_sessions = [] { return false; };  // the cluster's machine version does
 };
 
 using retry_atom = caf::pending_atom;  // for the owner of `requests`: call look()
@@ -90,7 +89,7 @@ class requests {
   void ask(redis::read_mode mode, message m, std::vector<part> parts);
   void enqueue(redis::read_mode mode, message m, instant now, on_done done);
   void on_outcome(const std::vector<part>& parts, const outcome& o, bool writes, bool late);
-  void deliver(const std::vector<part>& parts, const outcome& o, frames_view results, bool writes);
+  void deliver(const std::vector<part>& parts, const outcome& o, bool writes);
   void advance(call_queue& queue);
   void send_attempts(call_queue& queue);
   template <class Message>

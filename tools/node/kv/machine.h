@@ -31,6 +31,7 @@ class machine final : public troupe::machine {
   void begin_new_cluster(log_index last) override { rest_.known.skip_ids(last.value); }
   void set_time(log_time now) override { engine_.set_time(now), engine_.show(); }
   version_range supported_versions() const override { return kv_versions; }
+  machine_version oldest_served_version() const override { return oldest_served_kv_version; }
   void set_version(machine_version now) override { engine_.set_version(now); }
   log_time time_of_state() const override { return data_.time(); }
   log_time due() const override { return engine_.due(); }

@@ -74,6 +74,7 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   std::optional<uint64_t> take_checksum() override { return 0; }
   std::optional<operations> operation_counts() const override { return engine_->counts(); }
   version_range supported_versions() const override { return kv_versions; }
+  machine_version oldest_served_version() const override { return oldest_served_kv_version; }
   void set_version(machine_version now) override;
   bool blocks() const override { return true; }
   absl::StatusOr<bool> remove_erased() override;

@@ -53,12 +53,9 @@ void read_timeout(words command, const kv::traits& is, request& out) {
   out.longest = std::chrono::milliseconds(ms && *ms < for_ever ? *ms : 0);
 }
 
-// Members of version 0 cannot judge words that their op cannot have, so the gateway does.
-bool encode(const kv::invocation& i, const client& who, request& out) {
-  const bool needs_words =
-      kv::has_ambiguous_opcode(*i.what) &&
-      (who.db != 0 || (who.memory != nullptr && who.memory->get().version >= kv::version_1));
-  if (kv::has_opcode(*i.what) && !needs_words) {
+// Words that the command's op cannot have are wrong, and need not go through the log.
+bool encode(const kv::invocation& i, request& out) {
+  if (kv::has_opcode(*i.what) && !kv::has_ambiguous_opcode(*i.what)) {
     if (kv::encode_as_opcode(i, out.bytes)) return true;
     kv::reply_builder reply;
     kv::dry_run(i, reply);
@@ -72,15 +69,6 @@ bool encode(const kv::invocation& i, const client& who, request& out) {
   return kv::encode_as_words(i, out.bytes), true;
 }
 
-bool is_before(machine_version version, const client& who) {
-  return who.memory != nullptr && who.memory->get().version < version;
-}
-
-bool may_be_too_new(const kv::invocation& i, const kv::traits& is, const client& who) {
-  const machine_version since(std::max(is.since, i.what->takes_words_since(i.args.size())));
-  return since > kv::version_1 && is_before(since, who);
-}
-
 // A stale read is answered without a leader, by what the node knows.
 void add_time_offset(const client& who, request& out) {
   const auto offset = who.offset ? who.offset() : std::chrono::seconds(0);
@@ -88,7 +76,6 @@ void add_time_offset(const client& who, request& out) {
     return refuse("NOLEADER no leader has told the cluster time yet; nothing happened, try again",
                   out);
   if (!offset || offset->count() == 0) return;
-  out.may_be_too_new |= out.kind == request_kind::write && is_before(kv::version_1, who);
   kv::put_time_offset(std::chrono::milliseconds(*offset).count(), out.bytes);
 }
 
@@ -144,7 +131,7 @@ void encode_for_machine(kv::invocation i, const client& who, request& out) {
   if (is.refine != nullptr) is.refine(i.args, is);
   if (constexpr size_t most_words = 65'536; is.timeout != 0 && i.args.size() > most_words)
     return set_error("ERR a command that waits has at most 65536 words", out);
-  if (!encode(i, who, out)) return;
+  if (!encode(i, out)) return;
   const bool writes = i.what->writes();
   out.kind = writes ? request_kind::write : request_kind::read;
   out.frees = is.frees;
@@ -152,7 +139,6 @@ void encode_for_machine(kv::invocation i, const client& who, request& out) {
   if (is.timeout != 0) read_timeout(i.args, is, out);
   // A place in line is replicated state.
   if (out.waits && !writes) out.kind = request_kind::write, out.frees = true;
-  out.may_be_too_new = may_be_too_new(i, is, who);
   add_prefixes(who, is.uses_dates, out);
 }
 
@@ -175,7 +161,7 @@ void translate(words command, client& who, request& out) {
   out.bytes.clear();
   out.mode = who.shared->default_reads;
   out.argument = out.answer = 0;
-  out.refused = out.waits = out.in_session = out.frees = out.is_script = out.may_be_too_new = false;
+  out.refused = out.waits = out.in_session = out.frees = out.is_script = false;
   const kv::command* c = find_and_count(command[0], who);
   if (c == nullptr || (who.shared->is_sentinel && !is_for_sentinels(*c)))
     return set_unknown(command, who, out);

@@ -93,7 +93,6 @@ struct request {
   bool in_session = false;
   bool frees = false;  // of a write: kv::traits::frees
   bool is_script = false;
-  bool may_be_too_new = false;          // for the cluster, unless this node is behind
   bool waits = false;                   // of a write: while the reply is nil (blocking_command.h)
   std::chrono::milliseconds longest{};  // of the wait; zero: without end
   std::string bytes;

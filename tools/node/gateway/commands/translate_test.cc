@@ -75,8 +75,7 @@ TEST_F(translating, writes_become_commands) {
   EXPECT_EQ(encoded({"DECRBY", "k", "5"}), "4 0|k|-5");
   EXPECT_EQ(encoded({"APPEND", "k", "v"}), "5 0|k|v");
   EXPECT_EQ(encoded({"MSET", "a", "1", "b", "2"}), "6 0|a|1|b|2");
-  EXPECT_EQ(encoded({"FLUSHALL"}), "7 0");
-  EXPECT_EQ(encoded({"FLUSHALL", "async"}), "7 0");
+  EXPECT_TRUE(encoded({"FLUSHALL", "async"}).ends_with(" 0|flushall|async"));
   EXPECT_EQ(encoded({"CAS", "k", "", "n"}), "8 0|k||n");
   EXPECT_EQ(encoded({"CAS", "k", "NIL", "n"}), "9 0|k|n");
 }
@@ -176,7 +175,7 @@ TEST_F(translating, every_write_may_stand_in_a_session) {
   EXPECT_EQ(encoded({"SESSION", "me", "1", "SET", "k", "v", "NX"}), "me 1 1 1|k|v");
   EXPECT_EQ(encoded({"session", "me", "7", "incr", "k"}), "me 7 4 0|k|1");
   EXPECT_EQ(encoded({"SESSION", "me", "18446744073709551615", "FLUSHALL"}),
-            "me 18446744073709551615 7 0");
+            "me 18446744073709551615 21 0|flushall");
   EXPECT_EQ(encoded({"SESSION", std::string_view("\0\n", 2), "1", "CAS", "k", "NIL", "n"}),
             std::string("\0\n", 2) + " 1 9 0|k|n");
   EXPECT_EQ(encoded({"SESSION", "NEW"}), "11 0");

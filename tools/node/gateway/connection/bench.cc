@@ -51,6 +51,7 @@ void measure_all(const char* what, bool set) {
   connection s({}, {}, unbounded, [] {});
   kv::machine machine;
   machine.set_version(kv::kv_versions.newest);
+  machine.set_time(log_time(1));
   frames results;
   measure((label + " session+machine").c_str(), bytes, [&](std::string_view input) {
     s.on_bytes(input);

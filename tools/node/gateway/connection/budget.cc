@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "proto/check.h"
+
 namespace troupe::redis {
 
 budget::share::~share() {
@@ -13,6 +15,7 @@ budget::share::~share() {
 void budget::share::hold(size_t bytes) {
   const size_t now = counted(bytes);
   const size_t before = std::exchange(counted_, now);
+  TROUPE_CHECK(before <= of_.used_, "the budget counts what each share holds");
   of_.used_ += now - before;
   if (now < before) of_.wake_first();
 }
@@ -40,6 +43,7 @@ void budget::share::leave_line() {
 void budget::wake_first() {
   if (line_.empty()) return;
   share& first = *line_.front();
+  TROUPE_CHECK(first.waits_, "only a share that waits is in the line");
   if (has_room(first, first.wanted_) && !std::exchange(first.woken_, true)) first.wake_();
 }
 

@@ -363,8 +363,7 @@ TEST(connection, any_order_of_outcomes_looks_as_if_commands_ran_one_by_one) {
     }
     lone_connection s(1, {.max_runs = 1 + random() % 5, .max_run_commands = 3});
     fake_node node;
-    // Without a time, it refuses pipelines.
-    node.machine.set_time(log_time(seed % 2));
+    node.machine.set_time(log_time(1));
     std::string got;
     std::string_view rest = script;
     while (!rest.empty() || !node.idle()) {

@@ -54,34 +54,5 @@ TEST_F(dates_test, dates_are_refused_while_the_offset_is_unknown_and_durations_a
   EXPECT_TRUE(ask("READ stale TIME\r\n").starts_with("*2"));
 }
 
-TEST_F(dates_test, before_version_1_a_write_with_a_date_is_refused_with_its_whole_transaction) {
-  ask("SET k v\r\n");
-  set_version(0);
-  EXPECT_EQ(ask("MULTI\r\nDEL k\r\nEXPIREAT k 5\r\n"),
-            "+OK\r\n+QUEUED\r\n" + kv::needs_version.reply());
-  EXPECT_TRUE(ask("EXEC\r\n").starts_with("-EXECABORT"));
-  EXPECT_EQ(ask("EXPIRE k 10\r\nEXPIRETIME k\r\n"), ":1\r\n:1700000010\r\n");
-}
-
-TEST_F(dates_test, before_version_2_a_deadline_of_a_field_is_refused_with_its_whole_transaction) {
-  set_version(1);
-  ask("HSET h f v\r\n");
-  EXPECT_EQ(ask("MULTI\r\nDEL h\r\nHSETEX h EX 60 FIELDS 1 f w\r\n"),
-            "+OK\r\n+QUEUED\r\n" + kv::needs_version.reply());
-  EXPECT_TRUE(ask("EXEC\r\n").starts_with("-EXECABORT"));
-  EXPECT_EQ(ask("HGET h f\r\n"), "$1\r\nv\r\n");
-}
-
-TEST_F(dates_test, before_version_3_a_rank_with_its_score_is_refused_with_its_whole_transaction) {
-  const std::string transaction = "MULTI\r\nSET k v\r\nZRANK z m WITHSCORE\r\nEXEC\r\n";
-  set_version(2);
-  EXPECT_NE(ask(transaction).find("-EXECABORT"), std::string::npos);
-  EXPECT_EQ(ask("GET k\r\n"), "$-1\r\n");
-  EXPECT_EQ(ask("MULTI\r\nZRANK z m\r\nEXEC\r\n"), "+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n");
-  set_version(3);
-  ask(transaction);
-  EXPECT_EQ(ask("GET k\r\n"), "$1\r\nv\r\n");
-}
-
 }  // namespace
 }  // namespace troupe::redis

@@ -44,7 +44,6 @@ inline frames replies(uint32_t count, std::string_view reply) {
 // A session in front of a machine that does all at once.
 class served_connection {
  protected:
-  // Without a time, the machine acts as beside a member of an older version.
   // A script's time limit is real time, which by default no busy machine reaches.
   explicit served_connection(log_time now = log_time(1),
                              std::chrono::milliseconds script_timeout = std::chrono::minutes(2))
@@ -52,7 +51,7 @@ class served_connection {
                   make_lua_runner(script_timeout)},
         now_(now) {
     machine_.set_time(now);
-    if (now) machine_.set_version(kv::kv_versions.newest);
+    machine_.set_version(kv::kv_versions.newest);
   }
   void set_version(uint64_t version) { machine_.set_version(machine_version(version)); }
 
@@ -86,7 +85,7 @@ class served_connection {
   }
   frames apply(frames_view commands) {
     frames results;
-    if (now_) machine_.set_time(now_);
+    machine_.set_time(now_);
     machine_.apply(next_, commands, results);
     next_ += commands.size();
     return results;

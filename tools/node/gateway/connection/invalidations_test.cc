@@ -119,12 +119,6 @@ TEST_F(tracking, tells_nothing_of_a_script_that_is_undone) {
   EXPECT_EQ(after("EVAL \"redis.call('set', 'a', 1) return ('x'):rep(1e9)\" 0\n"), "");
 }
 
-TEST_F(tracking, works_beside_a_member_of_version_0) {
-  set_version(0);
-  say(reader_, "CLIENT TRACKING ON\nGET a\n");
-  EXPECT_EQ(after("SET a 1\n"), of('a'));
-}
-
 TEST_F(tracking, broadcasts_the_keys_with_a_prefix_that_the_user_may_know) {
   users_.set(*users::parse("user default on nopass ~a ~ab ~b +@all"));
   say(reader_, "CLIENT TRACKING ON BCAST PREFIX a\n");

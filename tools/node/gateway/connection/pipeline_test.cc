@@ -68,23 +68,6 @@ TEST_F(mixed_pipeline, writes_return_long_values) {
         << write;
 }
 
-class beside_an_older_member : public testing::Test, protected served_connection {
- protected:
-  beside_an_older_member() : served_connection(log_time()) {}
-};
-
-TEST_F(beside_an_older_member, no_read_sees_a_later_write) {
-  EXPECT_EQ(say("SET a 1\r\nGET a\r\nGETSET a 2\r\nGET a\r\nPING\r\nDEL a\r\n"),
-            "+OK\r\n$1\r\n1\r\n$1\r\n1\r\n$1\r\n2\r\n+PONG\r\n:1\r\n");
-  EXPECT_EQ(connection_.bytes_held(), 0u);
-}
-
-TEST_F(beside_an_older_member, nothing_of_a_transaction_happens) {
-  EXPECT_NE(say("MULTI\r\nINCR n\r\nEXPIRE n 9\r\nEXEC\r\n").find("QUEUED\r\n-ERR"),
-            std::string::npos);
-  EXPECT_EQ(say("EXISTS n\r\n"), ":0\r\n");
-}
-
 TEST_F(mixed_pipeline, a_full_disk_refuses_only_its_writes) {
   connection_.on_bytes("GET a\r\nINCR n\r\n");
   connection_.on_failure(connection_.take_actions()[0].id, failure::read_only);

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "proto/check.h"
 #include "tools/node/gateway/connection/pipeline.h"
 #include "tools/node/kv/format/entry.h"
 #include "tools/node/resp/reply_form.h"
@@ -68,7 +69,7 @@ void run_queue::add_reset(const request& r) {
 
 void run_queue::add_watch(const request& r) {
   run& own = begin_lone_run(request_kind::write, r.bytes, r.needs);
-  own.looks = watching::at_keys;
+  own.is_watch = true;
   own.frees = false;
 }
 
@@ -95,12 +96,6 @@ run_queue::run& run_queue::begin_run(request_kind kind) {
 
 void run_queue::add(request& r) {
   const bool reads = r.kind == request_kind::read;
-  if (reads && watch_.by_value()) {
-    run& own = begin_lone_run(r.kind, watch_.guard(r.bytes), r.needs);
-    own.looks = watching::at_keys_too;
-    own.todo.mode = r.mode;
-    return;
-  }
   // What a client reads must not be older than what it watches.
   if (reads && watch_.on() && r.mode == read_mode::stale) r.mode = read_mode::linearizable;
   if (reads) r.answer = 0;
@@ -136,8 +131,7 @@ void run_queue::add(request& r) {
 bool run_queue::joins(const run& back, const request& r) const {
   const bool of_machine = back.kind == request_kind::read || back.kind == request_kind::write;
   if (back.is != state::waiting || !of_machine || r.kind == request_kind::admin) return false;
-  if (back.whole || back.looks != watching::nowhere || back.protocol != client_.protocol || r.waits)
-    return false;
+  if (back.whole || back.is_watch || back.protocol != client_.protocol || r.waits) return false;
   if (back.silent != is_silent()) return false;
   if (back.rights && !back.rights->is_of(client_.rights)) return false;
   const bool disk_full = client_.disk_full != nullptr && *client_.disk_full;
@@ -221,6 +215,7 @@ bool run_queue::accept_offer(run& r, std::vector<action>& actions) {
 }
 
 void run_queue::issue(run& next, std::vector<action>& actions) {
+  TROUPE_CHECK(next.is == state::waiting, "a run is at the node once at a time");
   next.is = state::issued;
   if (next.kind == request_kind::read) return reads_.push_back(next.todo.id);
   ++(next.kind == request_kind::write ? out_.writes : out_.admins);
@@ -284,7 +279,7 @@ bool run_queue::on_results(ticket id, frames_view replies) {
   if (r->is_pipeline && replies.size() == 1) return on_pipeline(*r, *replies.begin()), true;
   if (r->kind == request_kind::read) return take_replies(*r, replies), true;
   if (r->is_pipeline || replies.size() != r->count) return on_failure(id, failure::unknown, misfit);
-  if (r->looks == watching::at_keys) return on_watched(*r, *replies.begin()), true;
+  if (r->is_watch) return append(*r, watch_.on_tokens(*replies.begin())), settle(*r), true;
   if (asks_again(*r, *replies.begin())) return true;
   applied_ =
       r->whole && !(*replies.begin()).starts_with('-') && *replies.begin() != resp::nil_array_reply;
@@ -327,21 +322,9 @@ bool run_queue::asks_again(run& r, std::string_view reply) {
   return true;
 }
 
-// A cluster of version 0 is asked for the values of the keys instead.
-void run_queue::on_watched(run& r, std::string_view reply) {
-  const kv::errc error = kv::error_in(reply);
-  if (error != kv::errc::unknown_operation && error != kv::errc::needs_version) {
-    append(r, watch_.on_tokens(reply));
-    return settle(r);
-  }
-  take_back(r);
-  r.kind = request_kind::read;
-  r.todo.what = action::kind::read;
-  r.todo.commands.add(watch_.ask_for_values());
-}
-
 // The write run that was issued last is to be issued again.
 void run_queue::take_back(run& r) {
+  TROUPE_CHECK(r.is == state::issued && out_.writes > 0, "only an issued write is taken back");
   r.is = state::waiting;
   next_to_issue_ = r.todo.id;
   --out_.writes;
@@ -356,9 +339,7 @@ void run_queue::end_wait(std::string_view reply) {
   settle(runs_.back());
 }
 
-// While a member is of an older version, the machine refuses a pipeline as a whole.
 void run_queue::on_pipeline(run& r, std::string_view result) {
-  if (kv::error_in(result) != kv::errc::none) return split(r);
   const auto replies = replies_of_pipeline(result);
   if (!replies) return void(on_failure(r.todo.id, failure::unknown, misfit));
   const bool conflicts =
@@ -407,14 +388,7 @@ void run_queue::take_replies(run& r, frames_view replies) {
   if (replies.size() > r.asked) return void(on_failure(r.todo.id, failure::unknown, misfit));
   if (replies.empty() && budget_.is_largest(r.room))
     return void(on_failure(r.todo.id, failure::malformed, "the reply is too long"));
-  for (const std::string_view reply : replies) {
-    if (r.looks == watching::at_keys)
-      append(r, watch_.on_tokens(reply));
-    else if (r.kind == request_kind::write && kv::error_in(reply) == kv::errc::unknown_operation)
-      append(r, kv::needs_version.reply());  // the machine's words are those of an older member
-    else
-      append(r, r.looks == watching::at_keys_too ? watch_.open(reply) : reply);
-  }
+  for (const std::string_view reply : replies) append(r, reply);
   budget_.on_replies(r.room, replies);
   r.skip += r.rest().first(replies.size()).bytes().size();
   r.count -= replies.size();
@@ -444,7 +418,7 @@ bool run_queue::on_failure(ticket id, failure why, std::string_view detail) {
 }
 
 void run_queue::fail(run& r, std::string_view error) {
-  if (r.looks == watching::at_keys) watch_.on_failure();
+  if (r.is_watch) watch_.on_failure();
   applied_ = false;
   const auto line = resp::error_reply(error);
   for (uint32_t i = 0; i < r.count; ++i) append(r, line);
@@ -473,6 +447,8 @@ void run_queue::append(run& r, std::string_view reply) {
 void run_queue::settle(run& r) {
   const bool was_issued = std::exchange(r.is, state::answered) == state::issued;
   budget_.release(r.room);
+  TROUPE_CHECK(r.bytes <= request_bytes_,
+               "the queue counts the bytes of each run until its answer");
   request_bytes_ -= r.bytes;
   if (r.kind == request_kind::read)
     std::erase(reads_, r.todo.id);

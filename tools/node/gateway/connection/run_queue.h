@@ -98,7 +98,6 @@ class run_queue {
 
  private:
   enum class state : uint8_t { waiting, issued, answered };
-  enum class watching : uint8_t { nowhere, at_keys, at_keys_too };  // watch.h
   struct run {
     request_kind kind = request_kind::local;
     state is = state::waiting;
@@ -115,8 +114,7 @@ class run_queue {
     uint64_t mark = 0;
     std::string again;  // its only command, if that may have to be asked again
     std::optional<transaction::proposal> whole;  // of a transaction
-    watching looks = watching::nowhere;
-    bool is_pipeline = false, has_scripts = false;
+    bool is_watch = false, is_pipeline = false, has_scripts = false;
     uint32_t conflicts = 0;          // of a script, in a row
     bool frees = true;               // all its writes do
     std::shared_ptr<permit> rights;  // null without users; the parts of a split pipeline share it
@@ -129,7 +127,6 @@ class run_queue {
   run& begin_lone_run(request_kind kind, std::string_view command, const required_rights& needs);
   bool asks_again(run& r, std::string_view reply);
   bool accept_offer(run& r, std::vector<action>& actions);
-  void on_watched(run& r, std::string_view reply);
   bool joins(const run& back, const request& r) const;
   bool may_issue(const run& next) const;
   void issue(run& next, std::vector<action>& actions);

@@ -24,14 +24,6 @@ class scripts : public testing::Test, protected served_connection {
   lone_connection other_{2};
 };
 
-TEST_F(scripts, before_version_1_the_refusal_names_the_version_as_for_any_command_in_a_pipeline) {
-  set_version(0);
-  const auto refusal = kv::needs_version.reply();
-  EXPECT_EQ(say(eval("return 1")), refusal);
-  EXPECT_EQ(say("SET k v\nGET k\nXADD s * f v\nGET k\n"),
-            "+OK\r\n$1\r\nv\r\n" + refusal + "$1\r\nv\r\n");
-}
-
 TEST_F(scripts, the_log_has_their_commands_and_not_their_source) {
   const auto a = issued(connection_, eval("redis.call('set', 'k', 6 * 7) -- a remark"));
   const auto logged = evaluate(a.commands);
@@ -238,12 +230,6 @@ TEST_F(scripts, the_rights_of_their_user_hold_inside) {
   for (const auto* words : {"'incr', 'n'", "'del', 'app:n'", "'publish', 'secret', 1"})
     EXPECT_TRUE(tries(words).starts_with("-ERR The user executing the script can't")) << words;
   EXPECT_EQ(say(eval("return redis.call('incr', 'n')")), ":1\r\n");
-}
-
-TEST_F(scripts, an_older_cluster_refuses_them) {
-  set_version(0);
-  EXPECT_TRUE(say(eval("redis.call('set', 'k', 1)")).starts_with("-ERR"));
-  EXPECT_EQ(say("EXISTS k\n"), ":0\r\n");
 }
 
 TEST(script_cache, the_script_that_was_used_longest_ago_is_forgotten) {

@@ -1,7 +1,7 @@
 // Keeps the SESSION ids of different users apart, although the machine knows no users.
 //
 // The first user of an id owns it, and its commands carry the id unchanged. So a retry finds its
-// session also if the first try went through a node of an older version, or one without users. For
+// session also if the first try went through a node without users. For
 // every other user the id is replaced by a hash of both, in a range that no user can name.
 //
 // The owner is recorded by a claim: sequence 1 of another session in that range, whose command

@@ -38,8 +38,6 @@ std::string transaction::spoil(std::string_view error) {
 std::string transaction::add(const request& r) {
   const bool local = r.kind == request_kind::local;
   if (r.refused) return spoil(r.bytes);
-  // The machine would refuse only this command, and run the rest.
-  if (r.may_be_too_new) return spoil(kv::needs_version.reply());
   if (r.kind == request_kind::admin) return spoil(resp::error_reply(not_in_transaction));
   bytes_ += r.bytes.size() + overhead;
   if (bytes_ > max_bytes)

@@ -95,18 +95,6 @@ TEST_F(transactions, a_client_that_watches_reads_nothing_stale) {
   EXPECT_EQ(connection_.take_actions()[0].mode, read_mode::linearizable);
 }
 
-// Otherwise it could act on what it saw in between.
-TEST_F(transactions, in_version_0_a_client_that_saw_another_value_has_to_begin_again) {
-  set_version(0);
-  say("SET k 1\r\n");
-  const std::string end = "SET k 1\r\nMULTI\r\nINCR n\r\nEXEC\r\n";
-  EXPECT_TRUE(say("WATCH k\r\nSET k 2\r\n" + end).ends_with("*1\r\n:1\r\n"));
-  EXPECT_TRUE(say("WATCH k\r\nSET k 2\r\nGET n\r\n" + end).ends_with("*-1\r\n"));
-  say("WATCH k\r\n");
-  set_version(1);
-  EXPECT_TRUE(say(end).ends_with("*1\r\n:2\r\n"));
-}
-
 TEST_F(transactions, its_old_values_count_as_long_as_they_are) {
   std::string many = "MULTI\r\n";
   for (int i = 0; i < 300; ++i) many += "GETEX k\r\n";

@@ -38,7 +38,7 @@ class two_users : public testing::Test, protected served_connection {
   const std::string no_auth_ = "-" + std::string(not_logged_in) + "\r\n";
   const std::string unknown_ = "-ERR unknown session; nothing happened now\r\n";
   current_users users_{with_a("")};
-  // The fixture's own session has no users, so it sends ids unchanged, as older versions do.
+  // The fixture's own session has no users, so it sends ids unchanged.
   lone_connection a_{2, {}, &users_}, b_{3, {}, &users_};
 };
 

@@ -18,14 +18,7 @@ std::string_view watch::add(std::string_view entry) {
   keys_ += parsed.count;
   asked_ = parsed.args.bytes();
   db_ = parsed.db;
-  token_bytes_ = kv::stamp_bytes;
   return {};
-}
-
-std::string watch::ask_for_values() {
-  by_value_ = true;
-  token_bytes_ = kv::fingerprint_bytes;
-  return kv::encode({.what = kv::op::fingerprints, .args = kv::arguments(asked_), .session = {}});
 }
 
 std::string watch::on_tokens(std::string_view reply) {
@@ -35,7 +28,7 @@ std::string watch::on_tokens(std::string_view reply) {
   }
   auto tokens = reply.substr(reply.find('\n') + 1);
   for (kv::arguments rest(asked_); !rest.done();) {
-    std::string token(tokens.substr(0, token_bytes_));
+    std::string token(tokens.substr(0, kv::stamp_bytes));
     tokens.remove_prefix(token.size());
     if (db_ != 0) token += static_cast<char>(db_);
     const std::string_view pair[] = {rest.take(), token};
@@ -58,17 +51,6 @@ required_rights watch::needs() const {
   for (kv::arguments rest(guards_); !rest.done(); rest.take())
     all.add_key(rest.take(), key_use::presence);
   return all;
-}
-
-std::string watch::guard(std::string_view query) const {
-  return encoded(kv::op::guarded, {guards_, query});
-}
-
-// An older leader knows no guards, and answers with an error.
-std::string_view watch::open(std::string_view answer) {
-  if (answer.empty() || answer.starts_with("-E")) return answer;
-  broken_ |= answer.starts_with('-');
-  return answer.substr(1);
 }
 
 }  // namespace troupe::redis

@@ -173,7 +173,6 @@ TEST_P(expiring_fields, are_refused_before_version_2_whose_hashes_keep_their_byt
   m.set_version(version_1);
   for (int i = 0; i < 20; ++i) run("hset h " + std::to_string(i) + " v");
   EXPECT_EQ(error_in(say({"hexpire", "h", "9", "fields", "1", "1"})), errc::unknown_operation);
-  EXPECT_EQ(error_in(ask({"httl", "h", "fields", "1", "1"})), errc::needs_version);
   const std::string old = contents(m.data()).at("h").substr(sizeof(log_index));
   m.set_version(version_2);
   EXPECT_EQ(run("hexpire h 9 fields 1 1"), "*1 :1");

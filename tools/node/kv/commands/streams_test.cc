@@ -131,7 +131,7 @@ TEST_P(streams, correct_the_lag_that_version_1_has_left) {
   run("xreadgroup group g a count 1 streams s >");
   run("xtrim s maxlen 3");
   run("xreadgroup group g a streams s >");
-  EXPECT_TRUE(run("xinfo groups s").ends_with("entries-read :4 lag :6"));
+  EXPECT_TRUE(m.transaction({{"xinfo", "groups", "s"}}).ends_with("lag\r\n:6\r\n"));
   m.set_version(version_2);
   EXPECT_TRUE(run("xinfo groups s").ends_with("lag :0"));
   run("xadd s 11 f v");

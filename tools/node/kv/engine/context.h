@@ -17,6 +17,8 @@ inline constexpr machine_version version_1{1};
 inline constexpr machine_version version_2{2};
 inline constexpr machine_version version_3{3};
 inline constexpr version_range kv_versions{0, 3};
+// That of the last release. Earlier rules only replay old logs.
+inline constexpr machine_version oldest_served_kv_version = version_3;
 
 // Seeded with the index of the log entry.
 class rng {

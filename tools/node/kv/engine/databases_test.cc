@@ -120,8 +120,9 @@ TEST_P(databases_test, the_op_that_may_mean_flushdb_is_refused_once_there_are_ot
 TEST_P(databases_test, version_0_has_only_one) {
   m.set_version({});
   EXPECT_EQ(error_in(in_db(1, {"set", "k", "v"})), errc::needs_version);
-  EXPECT_EQ(error_in(in_db(1, {"get", "k"})), errc::needs_version);
   EXPECT_EQ(in_db(0, {"copy", "a", "b", "db", "1"}), "-ERR DB index is out of range\r\n");
+  m.run(op::set, {"k", "v"});
+  EXPECT_EQ(in_db(1, {"get", "k"}), resp::nil_reply) << "a query has the newest rules";
 }
 
 }  // namespace

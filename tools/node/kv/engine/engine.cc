@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "tools/node/kv/engine/databases.h"
 #include "tools/node/kv/engine/evaluator.h"
 #include "tools/node/kv/engine/guards.h"
@@ -84,8 +85,8 @@ void engine::on_restored() {
 
 void engine::show() {
   if (!gauge_) return;
-  gauge_->show({data_.used(), executor_.evicted(), state_.limits.effective(), context_.version,
-                executor_.is_full(), executor_.expired(), context_.hits, context_.misses});
+  gauge_->show({data_.used(), executor_.evicted(), state_.limits.effective(), executor_.is_full(),
+                executor_.expired(), context_.hits, context_.misses});
 }
 
 void engine::set_time(log_time now) {
@@ -137,7 +138,7 @@ void engine::apply(log_index at, std::string_view bytes, frames& results) {
   if (const auto fault = parse(bytes, e); !fault.empty())
     reply_.error(fault);
   else if (needs_time(e.what) && !data_.time())
-    reply_.error(unknown_operation);  // as an older version says that is still in the cluster
+    reply_.error(unknown_operation);  // in a log of release 0.1.0
   else if (is_too_new(e))
     reply_.error(needs_version);
   else if (!is_write(e.what))
@@ -153,11 +154,14 @@ void engine::apply(log_index at, std::string_view bytes, frames& results) {
 void engine::query(std::string_view question, frames& results) {
   context_.clock = clock_;
   in_log_ = false;
+  // The state has one form in all versions, so a query need not wait for the switch.
+  const absl::Cleanup back_to_log = [this, logged = context_.version] {
+    context_.version = logged;
+  };
+  context_.version = std::max(context_.version, oldest_served_kv_version);
   entry e;
   if (const auto fault = parse(question, e); !fault.empty())
     reply_.error(fault);
-  else if (is_too_new_to_ask(e))
-    reply_.error(needs_version);
   else if (is_write(e.what))
     reply_.error("ERR malformed query: a write is not a query");
   else
@@ -171,10 +175,6 @@ bool engine::is_too_new(const entry& e) const {
   return context_.version < version_1 &&
          (e.time_offset != 0 || e.db != 0 || (is_write(e.what) && e.what >= op::watch) ||
           e.what >= op::read_script);
-}
-
-bool engine::is_too_new_to_ask(const entry& query) const {
-  return context_.version < version_1 && (query.db != 0 || query.what == op::read_script);
 }
 
 void engine::run_once(const entry& e, bounds b) {
@@ -211,8 +211,6 @@ void engine::run(const entry& e, bounds b) {
     case op::watch:
     case op::fingerprints:
       return watch(e);
-    case op::guarded:
-      return guarded(e);
     case op::leave:
       leave(static_cast<uint64_t>(arguments(e.args).take_number()));
       return reply_.ok();
@@ -413,16 +411,6 @@ void engine::watch(entry e) {
     tokens += selected ? stamp_of(data_, key, watch_key()) : fingerprint_of(*context_.data, key);
   }
   reply_.bulk(tokens);
-}
-
-// The reply to the query, behind a `+` if the guards hold and else a `-`.
-void engine::guarded(entry e) {
-  const bool held = hold(*context_.data, state_.watched, e.args.take());
-  entry query;
-  if (const auto fault = parse(e.args.take(), query); !fault.empty()) return reply_.error(fault);
-  if (query.what == op::guarded || is_write(query.what)) return reply_.error(malformed);
-  is_too_new_to_ask(query) ? reply_.error(needs_version) : run(query, {reply_.most()});
-  reply_.insert(0, held ? "+" : "-");
 }
 
 // Each node has counted something else, so this has no place in the log.

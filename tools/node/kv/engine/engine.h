@@ -36,7 +36,7 @@ class engine {
   void on_restored();
 
   // troupe::machine describes these.
-  void set_version(machine_version now) { context_.version = now, show(); }
+  void set_version(machine_version now) { context_.version = now; }
   void evaluate(troupe::machine::moment now, frames_view entries, frames& replacements);
   void set_time(log_time now);
   log_time due() const;
@@ -62,11 +62,9 @@ class engine {
   void transact(entry e);
   void pipeline(entry e);
   void watch(entry e);
-  void guarded(entry e);
   void tell_busiest(entry e);
 
   bool is_too_new(const entry& e) const;
-  bool is_too_new_to_ask(const entry& query) const;
   void wait(uint64_t client, const invocation& i);
   void leave(uint64_t client);
   void note_keys(const entry& e, const invocation& i);

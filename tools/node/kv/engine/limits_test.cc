@@ -217,8 +217,6 @@ TEST_P(limits, memory_usage_is_what_a_key_counts_for) {
   EXPECT_NEAR(usage("0"), used, 200);
   EXPECT_NEAR(usage("5"), used, used / 5);
   EXPECT_EQ(run({"memory", "usage", "none"}), resp::nil_reply);
-  m.set_version({});
-  EXPECT_EQ(run({"memory", "usage", "s"}), needs_version.reply());
 }
 
 // -- garbage --------------------------------------------------------------------------------------

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "proto/check.h"
 #include "tools/node/kv/format/big_endian.h"
 #include "tools/node/kv/format/entry.h"
 #include "tools/node/kv/format/plain_bytes.h"
@@ -122,6 +123,7 @@ void lines::leave(uint64_t client) {
     }
   }
   times_.erase({p.until, client});
+  TROUPE_CHECK(cost(p) <= bytes_, "the bytes are those of all places");
   bytes_ -= cost(p);
   places_.erase(own);
   if (on_change_) on_change_(client);
@@ -174,6 +176,7 @@ void lines::invite(log_time now,
 }
 
 void lines::invite(uint64_t client, place& p, log_time now) {
+  TROUPE_CHECK(times_.contains({p.until, client}), "each place has its time");
   ++p.invited;
   wait_until(now + pause_ms, client, p);
   tell(client);

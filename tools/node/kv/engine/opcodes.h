@@ -1,8 +1,8 @@
 // A client's words as an entry (entry.h), and back.
 //
-// The releases gave the commands on strings and keys an op of their own, which their members need
-// and which stays in old logs. That is only an encoding: the engine gets the words again. All other
-// commands, and all new ones, are logged as their words.
+// The commands on strings and keys have an op of their own, which is shorter than their words and
+// takes less time. That is only an encoding: the engine gets the words again. All other commands,
+// and all new ones, are logged as their words.
 #pragma once
 
 #include <string>
@@ -14,9 +14,8 @@
 
 namespace troupe::kv {
 
-// Whether version 0 knows the command only by an op.
 bool has_opcode(const command& c);
-// Whether that op does not tell FLUSHDB from FLUSHALL, so that later versions need the words.
+// Only old logs have that op, since it does not tell FLUSHDB from FLUSHALL.
 inline bool has_ambiguous_opcode(const command& c) { return c.name.starts_with("flush"); }
 
 // For such a command. False: no op has these words, mostly because they are wrong.

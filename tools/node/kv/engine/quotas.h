@@ -64,7 +64,6 @@ class memory_gauge {
     uint64_t used = 0;     // store::used
     uint64_t evicted = 0;  // keys, since the machine was opened
     node_limits limits = {};
-    machine_version version = {};
     bool full = false;  // commands that add data are refused
     // Keys, since the machine was opened. Hits and misses are those of commands that only read.
     uint64_t expired = 0, hits = 0, misses = 0;

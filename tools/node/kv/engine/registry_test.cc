@@ -369,7 +369,6 @@ TEST(registry, a_command_that_no_release_has_names_its_version) {
   EXPECT_EQ(in_version_0, 149U) << "a new command needs .since";
 }
 
-// Otherwise a gateway would send words that a member of version 0 does not know.
 TEST_F(drawn_commands, that_no_op_can_have_are_errors) {
   for (uint64_t round = 0; round < 50 * rounds; ++round) {
     const texts words = source.draw(/*extreme=*/round % 100 == 0);

@@ -41,6 +41,7 @@ void sessions::forget_oldest() {
   const entry& oldest = entries_.front();
   change(entries_.begin());
   if (on_forgotten_) on_forgotten_(oldest.id);
+  TROUPE_CHECK(cost(oldest) <= bytes_, "the bytes are those of all sessions");
   bytes_ -= cost(oldest);
   index_.erase(oldest.id);
   entries_.pop_front();

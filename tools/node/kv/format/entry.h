@@ -65,7 +65,7 @@ enum class op : uint8_t {
   get_range = 135,     // key, first, last
   type = 136,          // key
   fingerprints = 137,  // key…
-  guarded = 138,       // guards, query
+  guarded = 138,       // guards, query; no longer answered
   ask = 139,           // as `call`
   time = 140,          //
   busiest = 141,       // a number that names the count; flags: busiest_flag

@@ -13,7 +13,7 @@ namespace troupe::kv {
 enum class errc : uint8_t {
   none,
   invalid,            // any error that only the client acts on
-  unknown_operation,  // the machine is of an older release, or follows the rules of one
+  unknown_operation,  // the machine lacks it, or follows rules that do
   needs_version,      // the machine knows it, but the cluster has not switched yet
   reply_too_long,     // for any client
   returns_too_much,   // a write, unless it has `long_reply`
@@ -39,8 +39,6 @@ inline constexpr refusal unknown_operation{errc::unknown_operation,
                                            "ERR malformed command: unknown operation"};
 inline constexpr refusal needs_version{
     errc::needs_version, "ERR this command requires a later machine version; see `ctl versions`"};
-// How a gateway begins that error if it knows which member is older.
-inline constexpr std::string_view refused_for_member = "ERR this command is refused until ";
 inline constexpr refusal reply_too_long{errc::reply_too_long,
                                         "ERR reply is longer than 67108864 bytes"};
 inline constexpr refusal result_too_long{
@@ -78,7 +76,7 @@ inline errc error_in(std::string_view reply) {
         old_value_too_long, too_long_in_log, transaction_too_long, out_of_memory,
         transaction_out_of_memory, over_budget, script_conflict})
     if (reply.substr(1, reply.size() - 3) == known.text) return known.code;
-  return reply.substr(1).starts_with(refused_for_member) ? errc::unknown_operation : errc::invalid;
+  return errc::invalid;
 }
 
 }  // namespace troupe::kv

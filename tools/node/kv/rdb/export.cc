@@ -10,7 +10,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/sessions/deduplicator.h"
+#include "actors/programs/sessions/deduplicator.h"
 #include "storage/env/posix_env.h"
 #include "storage/try.h"
 #include "tools/node/kv/engine/databases.h"

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 
+#include "caf/actor_clock.hpp"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/resumable.hpp"

@@ -8,7 +8,7 @@ load(":parts.bzl", "CmakePartsInfo")
 
 # The parameter spares g++ the collection of garbage, which takes a tenth of the time.
 _PARSE = """printf '#include "%s"\\n' $2 |
-    nice "$3" -fsyntax-only --param=ggc-min-heapsize=1000000 -Werror "${@:4}" - &&
+    nice "$3" -fsyntax-only --param=ggc-min-heapsize=1000000 -Wshadow=compatible-local -Werror "${@:4}" - &&
     touch "$1"
 """
 

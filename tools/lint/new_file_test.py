@@ -83,10 +83,11 @@ class NewFileTest(unittest.TestCase):
             '#include <functional>\n'
             'std::function<double(int)> half = [](auto n) { return 1.0 * (n / 2); };\n')))
 
-    def test_the_plugin_is_held_to_clang_tidy_although_no_cc_rule_builds_it(self):
-        path = 'tools/lint/own_code_only.cc'
-        options = [*OPTIONS, '-isystem/usr/lib/llvm-22/include']
-        self.assertEqual(new_file.clang_tidy(path, [path], *TOOLS, options)[0], '')
+    def test_the_plugins_are_held_to_clang_tidy_although_no_cc_rule_builds_them(self):
+        gcc = os.environ['USE_GCC_LIBRARY'].partition('=')[2]
+        options = [*OPTIONS, '-isystem/usr/lib/llvm-22/include', f'-isystem{gcc}/plugin/include']
+        for path in 'tools/lint/own_code_only.cc', 'third_party/precompiled/instantiate.cc':
+            self.assertEqual(new_file.clang_tidy(path, [path], *TOOLS, options)[0], '')
 
     def test_clang_tidy_must_see_every_header(self):
         self.assertIn('file not found', self.found('a.cc', '#include "gone.h"\n'))

@@ -111,7 +111,7 @@ absl::Status add_worker(const group_host& host, task_worker worker) {
     return absl::InvalidArgumentError("the worker is no actor");
   if (worker.function && !compat::has_threads(host.system()))
     return absl::InvalidArgumentError("a function needs an actor system with threads");
-  const auto shared = std::dynamic_pointer_cast<hosted_entities>(host_vitals::entities_of(host));
+  const auto shared = std::dynamic_pointer_cast<hosted_entities>(host_vitals::monitor_of(host));
   const auto is_task = [&](const auto& m) { return m.second.task == worker.type; };
   if (!shared || std::ranges::none_of(shared->program.messages(), is_task))
     return absl::InvalidArgumentError("no entity of this host lists the type in `tasks`");

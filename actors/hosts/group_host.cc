@@ -301,7 +301,7 @@ std::vector<monitoring::group_health> host_vitals::health_of(const group_host& h
   return all;
 }
 
-std::shared_ptr<kind_monitor> host_vitals::entities_of(const group_host& host) {
+std::shared_ptr<kind_monitor> host_vitals::monitor_of(const group_host& host) {
   for (const auto& kind : host.p_->replicas->kinds())
     if (kind.monitor) return kind.monitor;
   return nullptr;

@@ -18,8 +18,8 @@ struct host_vitals {
   static std::vector<monitoring::group_health> health_of(const group_host& host);
   static const planning::host_parts& parts_of(const group_host& host);
   static shutdown_hook& shutdown_hook_of(const group_host& host);
-  // Null if the host has no kind of entities.
-  static std::shared_ptr<kind_monitor> entities_of(const group_host& host);
+  // That of the first kind that has one; null if none has.
+  static std::shared_ptr<kind_monitor> monitor_of(const group_host& host);
   static std::shared_ptr<worker_board> workers_of(const group_host& host);
   // Nothing unless the hosts manage themselves.
   static std::optional<proto::Announcement> announcement_of(const group_host& host);

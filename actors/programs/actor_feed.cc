@@ -2,6 +2,7 @@
 
 #include "actors/programs/description/own_request.h"
 #include "actors/protocol/messages/compression.h"
+#include "proto/check.h"
 
 namespace troupe {
 namespace {
@@ -88,6 +89,7 @@ feed_notes::note& feed_notes::note_at(log_index at) {
 }
 
 void feed_notes::pack_newest() {
+  TROUPE_CHECK(!newest_.empty(), "only notes have bytes");
   add_block(newest_.rbegin()->first, block::pack(newest_));
   newest_.clear();
   newest_bytes_ = 0;
@@ -101,6 +103,7 @@ void feed_notes::add_block(uint64_t last, block packed) {
 }
 
 void feed_notes::drop_oldest_block() {
+  TROUPE_CHECK(!blocks_.empty(), "only blocks have bytes");
   const auto oldest = blocks_.extract(blocks_.begin());
   block_bytes_ -= cost_of(oldest.mapped().bytes);
   known_from_ = std::max(known_from_, oldest.key() + 1);

@@ -10,6 +10,7 @@
 #include "actors/programs/description/renames.h"
 #include "actors/programs/sessions/snapshot_section.h"
 #include "actors/programs/snapshot_layout.h"
+#include "proto/check.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -40,6 +41,8 @@ class image_snapshot final : public snapshot_source {
   void add_bytes(std::string& piece) {
     const auto& maps = state_.large_maps;
     const auto end = map_ < maps.size() ? maps[map_].offset : state_.bytes.size();
+    TROUPE_CHECK(offset_ < end || (offset_ == end && map_ < maps.size()),
+                 "the bytes stop at the placeholder of each map");
     if (offset_ < end) {
       const auto size = std::min(end - offset_, step_bytes);
       piece.append(state_.bytes, std::exchange(offset_, offset_ + size), size);
@@ -133,6 +136,7 @@ codec::schema schema_in(const std::string& bytes) {
 uint64_t omit_initial_fields(codec::image& state, const codec::schema& of) {
   const auto& fields = of.root().parts;
   auto& offsets = state.field_offsets;
+  TROUPE_CHECK(state.large_maps.empty(), "no placeholder of a map is cut off");
   if (offsets.size() != fields.size()) return 0;
   for (; offsets.size() > 1; offsets.pop_back()) {
     if (std::string_view(state.bytes).substr(offsets.back()) != fields[offsets.size() - 1].initial)
@@ -201,10 +205,13 @@ absl::StatusOr<snapshot_parts> read_parts(const actor_description& program, sect
 }  // namespace
 
 std::unique_ptr<snapshot_source> snapshot_of_image(codec::image state) {
+  TROUPE_CHECK(state.made_for == codec::image::purpose::snapshot, "a digest's image cannot load");
   return std::make_unique<image_snapshot>(std::move(state));
 }
 
 std::unique_ptr<digest_source> digest_of_image(codec::image state, uint64_t scheme) {
+  TROUPE_CHECK(state.made_for == codec::image::purpose::digest,
+               "only a digest's image has equal bytes for equal values");
   return std::make_unique<image_digest>(std::move(state), scheme);
 }
 

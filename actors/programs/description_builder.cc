@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "proto/check.h"
+
 namespace troupe {
 
 description_builder::description_builder(const std::string& state_name)
@@ -54,6 +56,7 @@ void description_builder::set_is_read(type_hash id, bool is_read) {
 void description_builder::add_public(const actor_description::public_message& m, public_form form,
                                      bool is_wrapped) {
   using use = codec::request_rules::use;
+  TROUPE_CHECK(!is_wrapped || !m.message->root().parts.empty(), "a wrapper ends with its message");
   form.rules =
       codec::request_rules::of(*m.message, is_wrapped ? m.message->root().parts.back().type : 0,
                                made_->types.is_read.at(m.id) ? use::read : use::write);

@@ -6,6 +6,8 @@
 
 #include <xxhash.h>
 
+#include "proto/check.h"
+
 namespace troupe::codec {
 
 uint64_t hash_of(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
@@ -89,6 +91,8 @@ void writer::put_sum(uint64_t sum) {
 
 void writer::sort_elements(const std::vector<size_t>& offsets) {
   if (offsets.empty()) return;
+  TROUPE_CHECK(std::ranges::is_sorted(offsets) && offsets.back() <= out_.size(),
+               "the elements are the last bytes, one after the other");
   const auto start = offsets.front();
   const auto unsorted = out_.substr(start);
   std::vector<std::string_view> elements;
@@ -105,6 +109,8 @@ void image::add(large_map map) {
   const bool digests = made_for == purpose::digest;
   if (digests) append_number(bytes, map.size);
   map.offset = bytes.size();
+  TROUPE_CHECK(large_maps.empty() || large_maps.back().offset < map.offset,
+               "the placeholders are in the order of their maps");
   large_maps.push_back(std::move(map));
   bytes.append(digests ? sizeof(uint64_t) : 1, '\0');
 }

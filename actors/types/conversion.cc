@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/types/codec.h"
 #include "actors/types/value_hash.h"
+#include "proto/check.h"
 #include "storage/try.h"
 
 namespace troupe::codec {
@@ -225,6 +226,8 @@ class converter : public walk {
   bool convert(uint32_t from_index, uint32_t to_index, int depth) {
     if (depth > max_state_depth) return fail("the value is nested too deeply");
     const auto &from = written(from_index), &to = wanted(to_index);
+    TROUPE_CHECK(from.what == to.what || std::max(from.what, to.what) < kind::text,
+                 "the comparison lets only a number change its kind");
     if (from.what == kind::structure) return convert_fields(from, to, depth);
     if (from.what == kind::array) return convert_elements(from, to, from.size, depth);
     const auto n = take_number(rest_);
@@ -258,6 +261,7 @@ class converter : public walk {
 
   bool convert_elements(const schema::type& from, const schema::type& to, uint64_t count,
                         int depth) {
+    TROUPE_CHECK(from.parts.size() == 1 && to.parts.size() == 1, "elements have one type");
     for (; count > 0; --count)
       if (!convert(from.parts[0].type, to.parts[0].type, depth + 1)) return false;
     return true;

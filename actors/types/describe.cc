@@ -8,6 +8,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "proto/check.h"
 
 namespace troupe {
 
@@ -24,6 +25,7 @@ namespace codec {
 const description& describer::describe(void (*add_root)(describer& d)) {
   describer d;
   add_root(d);
+  TROUPE_CHECK(!d.schema_.types.empty() && d.open_.empty(), "a schema has a root, and is complete");
   auto* made = new description{d.schema_.bytes(), {}, d.schema_, d.mistake_};
   made->mistake.Update(check_elements(d.schema_));
   for (const auto& field : d.schema_.root().parts) made->initial_fields.push_back(field.initial);
@@ -33,6 +35,7 @@ const description& describer::describe(void (*add_root)(describer& d)) {
 uint32_t describer::add_once(const std::type_info& type, void (*add_value)(describer& d)) {
   const auto [known, is_new] = new_values_.emplace(type, schema_.types.size());
   if (is_new) add_value(*this);
+  TROUPE_CHECK(known->second < schema_.types.size(), "a type takes its index before its parts do");
   return known->second;
 }
 
@@ -93,6 +96,7 @@ void describer::begin_struct(const void* address, size_t size, const std::type_i
 
 void describer::add_to_struct(uint32_t type, std::string_view name, const void* at,
                               void (*append_initial)(std::string& out, const void* at)) {
+  TROUPE_CHECK(!open_.empty(), "only the `inspect` of a struct shows fields");
   auto& open = open_.back();
   schema::part field{type, 0, std::string(name)};
   append_initial(field.initial, at);
@@ -116,6 +120,7 @@ uint32_t describer::end_struct() {
                  "`inspect` declares something about a variable that is none of its next fields: "
                  "put the declaration before the call that has the field");
   auto& fields = schema_.types[done.index].parts;
+  TROUPE_CHECK(fields.size() == done.offsets.size(), "each field has an offset");
   for (size_t i = 0; i < fields.size(); ++i) {
     const auto is_before = [own = done.offsets[i]](size_t other) { return other < own; };
     if (done.offsets[i] != SIZE_MAX)

@@ -7,6 +7,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/types/codec.h"
+#include "proto/check.h"
 
 namespace troupe::codec {
 namespace {
@@ -77,6 +78,7 @@ std::string schema::bytes() const {
 }
 
 schema schema::of_type(uint32_t index) const {
+  TROUPE_CHECK(index < types.size(), "the type is one of this schema");
   schema alone;
   std::vector<uint32_t> reached{index};
   while (alone.types.size() < reached.size()) {

@@ -52,6 +52,7 @@ void replaying_shard::apply(log_index first, frames_view commands, frames& resul
 }
 
 void replaying_shard::end_requests(log_index decision) {
+  TROUPE_CHECK(requests_ && !store_.has_outcomes(), "the requests end once");
   auto& content = store_.content();
   if (requests_->has_seen_requests()) content.requests_up_to = decision.value;
   // Which empty tables a replica has depends on its program and its snapshots.

@@ -126,7 +126,7 @@ void add_host_metrics(const group_host& host, group_series series, exposition& t
   to.gauge("troupe_awaiting_release",
            "Replicas whose timers, tasks and deliveries wait for `ctl release`.", awaiting_release);
   add_entity_memory(all, to);
-  if (const auto entities = host_vitals::entities_of(host)) entities->add_metrics(to);
+  if (const auto monitor = host_vitals::monitor_of(host)) monitor->add_metrics(to);
   add_host(host, to);
   if (const auto last = host_vitals::announcement_of(host)) add_moves(*last, to);
   if (series == group_series::each) add_each(all, to);

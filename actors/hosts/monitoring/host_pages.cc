@@ -183,7 +183,7 @@ class host_source final : public page_source {
     for (const auto& [id, address] : s.hosts)
       if (host.reaches(id)) s.answering.insert(id);
     if (const auto last = host_vitals::announcement_of(host)) s.placement = public_placement(*last);
-    if (const auto entities = host_vitals::entities_of(host))
+    if (const auto entities = host_vitals::monitor_of(host))
       s.entities = json::parse(entities->json());
     s.groups = host_vitals::health_of(host);
     for (auto& g : s.groups) g.problem = public_problem(g);

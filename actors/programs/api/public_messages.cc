@@ -91,8 +91,8 @@ front::options front_options_for(const group_host& host, const std::string& grou
                                  duration timeout) {
   const auto find_servers = host.servers_of(group);
   request_queue::observer count;
-  if (const auto entities = host_vitals::entities_of(host))
-    count = std::bind_front(&kind_monitor::count_request, entities);
+  if (const auto monitor = host_vitals::monitor_of(host))
+    count = std::bind_front(&kind_monitor::count_request, monitor);
   return {.servers = find_servers(),
           .timeout = timeout,
           .attempt_timeout = front::attempt_timeout(host.config().timing),

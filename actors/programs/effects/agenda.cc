@@ -5,6 +5,7 @@
 #include "actors/programs/description/entries.h"
 #include "actors/programs/effects/timer_format.h"
 #include "actors/types/codec.h"
+#include "proto/check.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -18,6 +19,7 @@ uint64_t agenda::add_output(std::string entry) {
 bool agenda::cancel_output(uint64_t id) {
   const auto cancelled = outputs_.extract(id);
   if (cancelled) output_bytes_ -= cost_(cancelled.mapped());
+  TROUPE_CHECK(!outputs_.empty() || output_bytes_ == 0, "an output frees the bytes that it took");
   return !cancelled.empty();
 }
 
@@ -37,6 +39,7 @@ output_batch agenda::outputs_after(uint64_t id) const {
 void agenda::acknowledge(uint64_t up_to) {
   while (!outputs_.empty() && outputs_.begin()->first <= up_to)
     output_bytes_ -= cost_(outputs_.extract(outputs_.begin()).mapped());
+  TROUPE_CHECK(!outputs_.empty() || output_bytes_ == 0, "an output frees the bytes that it took");
 }
 
 uint64_t agenda::add_call(const std::string& target, std::string entry) {

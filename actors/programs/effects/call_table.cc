@@ -44,6 +44,7 @@ call_batches call_table::oldest(const wanted_calls& asked, const life_table& liv
   size_t total = 0;
   for (const auto& [target, calls] : pending_) {
     if (asked.busy.contains(target) || total >= full_answer) continue;
+    TROUPE_CHECK(!calls.empty(), "a target is listed only while a call to it is pending");
     const auto identity = lives.identity_of(calls.begin()->first);
     auto& batch = found.of_target[target] = {caller_for(target, identity), waiting_since(target)};
     const auto limit = total + full_batch;
@@ -64,6 +65,7 @@ bool call_table::finish(const std::string& target, uint64_t id) {
   if (!found->second.empty()) return true;
   waiting_since_.erase(target);
   pending_.erase(found);
+  TROUPE_CHECK(!pending_.empty() || bytes_ == 0, "a call frees the bytes that it took");
   return true;
 }
 
@@ -71,6 +73,7 @@ std::map<uint64_t, std::string> call_table::abandon(const std::string& target) {
   auto found = pending_.extract(target);
   if (!found) return {};
   for (const auto& [id, entry] : found.mapped()) bytes_ -= cost_(entry);
+  TROUPE_CHECK(!pending_.empty() || bytes_ == 0, "a call frees the bytes that it took");
   abandoned_[target] = found.mapped().rbegin()->first;
   waiting_since_.erase(target);
   return std::move(found.mapped());

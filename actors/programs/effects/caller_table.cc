@@ -5,6 +5,7 @@
 
 #include "actors/programs/description/response.h"
 #include "actors/protocol/messages/errors.h"
+#include "proto/check.h"
 
 namespace troupe {
 
@@ -78,8 +79,11 @@ void caller_table::keep_result(uint64_t caller, uint64_t id, type_hash type, std
 }
 
 void caller_table::drop_results(record& of, uint64_t before_id) {
-  while (!of.results.empty() && of.results.begin()->first < before_id)
-    result_bytes_ -= cost_of(of.results.extract(of.results.begin()).mapped().second);
+  while (!of.results.empty() && of.results.begin()->first < before_id) {
+    const auto bytes = cost_of(of.results.extract(of.results.begin()).mapped().second);
+    TROUPE_CHECK(bytes <= result_bytes_, "each kept result is counted");
+    result_bytes_ -= bytes;
+  }
 }
 
 // Drops the results of the least recently used callers first, and those of the caller `newest`

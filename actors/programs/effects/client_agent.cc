@@ -5,6 +5,7 @@
 
 #include "actors/programs/description/own_request.h"
 #include "caf/send.hpp"
+#include "proto/check.h"
 
 namespace troupe {
 namespace {
@@ -32,6 +33,7 @@ uint64_t client_agent::number_of(const caf::strong_actor_ptr& sender) {
   const auto [known, is_new] = numbers_.emplace(address, last_number_ + 1);
   if (!is_new) return known->second;
   alive_[++last_number_] = address;
+  TROUPE_CHECK(alive_.size() == numbers_.size(), "each client has exactly one number");
   self_->monitor(caf::actor_cast<caf::actor>(sender));
   advance();
   return last_number_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/types/describe.h"
+#include "proto/check.h"
 
 namespace troupe {
 
@@ -11,6 +12,7 @@ change_topic topic_of_key(std::string_view key) {
 }
 
 void change_ring::add(log_index at, change_topic topic) {
+  TROUPE_CHECK(changes_.empty() || changes_.back().first <= at, "changes come in the log's order");
   changes_.emplace_back(at, topic);
   if (changes_.size() <= capacity) return;
   forgotten_up_to_ = changes_.front().first;

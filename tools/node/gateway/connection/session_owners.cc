@@ -68,8 +68,9 @@ void session_owners::propose_commands() {
 }
 
 std::string session_owners::id_in_machine(std::string_view id) const {
-  TROUPE_CHECK(owns_.contains(id), "an id is claimed before a command uses it");
-  if (owns_.find(id)->second && !id.starts_with(reserved_prefix)) return std::string(id);
+  const auto claimed = owns_.find(id);
+  TROUPE_CHECK(claimed != owns_.end(), "an id is claimed before a command uses it");
+  if (claimed->second && !id.starts_with(reserved_prefix)) return std::string(id);
   // What SESSION NEW gave to another user becomes an id that it never gave, which is refused.
   return id.starts_with('@') ? "@" : reserved_id('s', user_ + std::string(id));
 }

@@ -65,18 +65,22 @@ inside() {
   unshare --mount --pid --kill-child bash -ec "$(declare -f enter); enter \"\$@\"" - "$root" "$@"
 }
 
-serve_a_client() {
-  timeout 1h tools/bazel run //tools:node -- --local_cluster=3 > >(tee ~/node.log) 2>&1 &
+# Starts the node that its arguments name, and writes a key.
+serve() {
+  rm -f ~/node.log
+  "$@" > >(tee ~/node.log) 2>&1 &
   until sleep 1 && grep -q '^ready' ~/node.log; do kill -0 $!; done
   [[ $(timeout 60 redis-cli -p 6371 set greeting hello) == OK ]]
+}
+
+serve_a_client() {
+  serve timeout 1h tools/bazel run //tools:node -- --local_cluster=3
   [[ $(timeout 60 redis-cli -p 6372 get greeting) == hello ]]
 }
 
 serve_from_package() {
   sudo apt-get install -y --no-install-recommends ./bazel-bin/tools/package/troupe.deb
-  troupe-node --data_dir="$(mktemp -d)" > >(tee ~/node.log) 2>&1 &
-  until sleep 1 && grep -q '^ready' ~/node.log; do kill -0 $!; done
-  [[ $(timeout 60 redis-cli -p 6371 set greeting hello) == OK ]]
+  serve troupe-node --data_dir="$(mktemp -d)"
   troupe-ctl leader
 }
 
@@ -84,13 +88,13 @@ serve_from_package() {
 try_package() {
   inside tools/bazel build //tools/package:deb || fail "the package cannot be built"
   remove_toolchain
-  inside bash -ec "$(declare -f serve_from_package); serve_from_package" || fail "the package does not serve"
+  inside bash -ec "$(declare -f serve serve_from_package); serve_from_package" || fail "the package does not serve"
   add_toolchain
   echo "passed: the package on Debian $release"
 }
 
 run_readme() {
-  inside bash -ec "$(declare -f serve_a_client); serve_a_client" || fail "the node does not serve"
+  inside bash -ec "$(declare -f serve serve_a_client); serve_a_client" || fail "the node does not serve"
   try_package
   inside tools/bazel test --keep_going //... || fail "the usual tests do not pass"
   inside tools/bazel test --keep_going --test_tag_filters= //... || fail "the other tests do not pass"

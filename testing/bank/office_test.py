@@ -120,6 +120,25 @@ class OfficeTest(unittest.TestCase):
         self.await_health('healthy')
         self.assertEqual({int(n) for n in self.outputs.read_text().split()}, set(range(1, 26)))
 
+    @unittest.skipUnless(OLDER, 'TROUPE_OLDER is not set')
+    def test_two_of_three_hosts_serve_the_older_data(self):
+        self.start(f'{OLDER}/office')
+        self.first.ask('create west')
+        for delay_ms in 1, 5000:
+            self.assertEqual(self.first.ask(f'order east west {delay_ms}'), '0')
+        self.await_count('east', FIRED, 1)
+        for host in self.hosts:
+            host.kill()
+        self.outputs.touch()
+        for host in self.hosts[:2]:
+            self.run_on(host, OFFICE)
+        self.assertEqual(self.first.ask('order east west 1'), '0')
+        self.await_count('east', ANSWERED, 3)
+        self.run_on(self.hosts[2], OFFICE)
+        self.assertEqual(self.hosts[2].ask(f'count west {HANDLED}'), '3')
+        self.await_health('healthy')
+        self.assertIn('equal at entry', ctl.do(self.first, '--group=east', 'check'))
+
     def test_hosts_opt_in_to_manage_themselves_one_by_one_and_out_again(self):
         before = f'{OLDER}/office' if OLDER else OFFICE
         self.start(before)

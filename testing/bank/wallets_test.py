@@ -83,6 +83,24 @@ class WalletsTest(unittest.TestCase):
         self.assertLess(paid, 10000)
         self.assertEqual(int(host.ask('get ann')), -paid)
 
+    @unittest.skipUnless('TROUPE_OLDER' in os.environ, 'TROUPE_OLDER is not set')
+    def test_two_of_three_hosts_serve_the_older_data(self):
+        first, second, late = self.hosts
+        for payer in PAYERS:
+            self.assertEqual(first.ask(f'pay {payer} shop'), '-1')
+        self.assertEqual(first.ask('pay saver shop 5000'), '0')
+        for host in self.hosts:
+            host.kill()
+            host.command[0] = NEWER
+        first.start()
+        second.start()
+        for payer in PAYERS:
+            self.assertEqual(second.ask(f'pay {payer} shop'), '-2')
+        paid = str(2 * len(PAYERS) + 1)
+        nodes.await_until(f'{paid} cents', lambda: first.ask('get shop') == paid, 60)
+        self.assertEqual(late.start().ask('get shop'), paid)
+        self.assertIn('groups have equal', self.succeed('check'))
+
     def test_no_payment_is_lost_and_ctl_takes_all_shards_at_once(self):
         first = self.hosts[0]
         self.assertEqual(first.ask('quit gone elsewhere'), '-1')

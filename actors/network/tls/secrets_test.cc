@@ -1,6 +1,8 @@
 // Peers that know each other by a shared secret.
 #include "actors/network/tls/secrets.h"
 
+#include <string>
+
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "actors/network/tls/tls_fixture.h"
@@ -36,7 +38,7 @@ TEST_F(secrets_test, peers_with_one_secret_talk_and_the_wire_shows_neither_it_no
 TEST_F(secrets_test, a_client_offers_its_secret_only_with_a_key_exchange) {
   side client{load(with_secrets("secret", old_secret_))->connect("db1")};
   client.take({});
-  const auto psk_key_exchange_modes_with_only_dhe = absl::HexStringToBytes("002d00020101");
+  const std::string psk_key_exchange_modes_with_only_dhe{0x00, 0x2d, 0x00, 0x02, 0x01, 0x01};
   EXPECT_TRUE(absl::StrContains(text(client.wire), psk_key_exchange_modes_with_only_dhe));
 }
 

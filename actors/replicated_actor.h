@@ -10,7 +10,7 @@
 //   auto inspect(auto& f, counter& c) { return TROUPE_FIELDS(f, c.total); }  // snapshots
 //
 // Handlers must be deterministic. One that is not const may take `effects<counter>&` as a second
-// parameter (replicated/effects/effects.h). A handler may return nothing, a value, or a
+// parameter (programs/effects/effects.h). A handler may return nothing, a value, or a
 // caf::expected.
 //
 // This header has what most programs need, and compiles quickly. replicated.h adds the node behind

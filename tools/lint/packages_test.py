@@ -73,7 +73,7 @@ def used_by(path, text):
         for name in re.findall(r'^#include [<"](.+?)[>"]', text, re.M):
             is_own = name.split('/')[0] in _OWN or Path(ROOT, path).parent.joinpath(name).exists()
             for_caf_1 = name.startswith('caf/') and 'TROUPE_CAF_1' in text
-            for_plugin = name.startswith(('clang/', 'c-family/', 'cp/'))  # the compilers' headers
+            for_plugin = name.startswith(('clang/', 'c-family/', 'cp/', 'gcc-plugin.h'))
             is_optional = f'#if __has_include(<{name}>)' in text
             is_standard = re.fullmatch('[a-z_]+|cxxabi.h', name)
             if not (is_own or for_caf_1 or for_plugin or is_optional or is_standard):

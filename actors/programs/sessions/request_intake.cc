@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "proto/check.h"
-
 namespace troupe {
 
 bool request_intake::backlog::satisfies(const bundle_pacer::awaited& awaited) const {
@@ -19,7 +17,6 @@ bool request_intake::backlog::satisfies(const bundle_pacer::awaited& awaited) co
 request_intake::pushed request_intake::push(encoded_request& request) {
   const std::lock_guard lock(mutex_);
   if (is_closed_) return pushed::closed;
-  TROUPE_CHECK(request.group < bytes_of_group_.size(), "a request is for a group of its front");
   if (bytes_of_group_[request.group] >= max_waiting_bytes) return pushed::full;
   const auto bytes = request.items.bytes().size() + sizeof request;
   bytes_of_group_[request.group] += bytes;

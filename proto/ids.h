@@ -14,6 +14,9 @@
 // The check is here because every program includes this header, at least indirectly.
 #if _GLIBCXX_RELEASE < 16
 #error "Troupe needs GCC 16 or later and its libstdc++: get it from https://gcc.gnu.org/install/"
+// Only a missing file stops g++, which would print hundreds of further errors.
+#define TROUPE_MISSING_FILE "a newer compiler"
+#include TROUPE_MISSING_FILE
 #elif __cplusplus <= 202002L
 #error "Troupe needs C++23: compile with -std=c++23"
 #endif

@@ -6,21 +6,11 @@
 #include "actors/programs/description/own_request.h"
 
 namespace troupe {
-namespace {
-
-// Under load, each applied batch would answer a poll. The pauses of all groups end together, so
-// their polls share the wake-ups of threads.
-duration pause_until_next_poll(instant now) {
-  constexpr duration interval = std::chrono::milliseconds(10);
-  return interval - now.time_since_epoch() % interval;
-}
-
-}  // namespace
 
 void change_poller::poll() {
   if (pause_.armed() || std::exchange(is_polling_, true)) return;
   auto* self = owner_.self;
-  read m{{}, only({own_request::other{changed_topics_query, position_.value}}), read_mode::stale};
+  read m{{}, only({own_request::other{changed_topics_query, position_.value}})};
   m.min_applied = position_.next();
   m.patience = owner_.timeout;
   const auto began = self->clock().now();
@@ -41,8 +31,9 @@ void change_poller::poll() {
 duration change_poller::on_changes(const outcome& o, instant now) {
   using topics = std::optional<std::vector<change_topic>>;
   failures_ = 0;
-  position_ = o.index;
-  const auto pause = pause_until_next_poll(now);
+  // A server of the last release answers at once.
+  const bool has_waited = std::exchange(position_, o.index) != o.index;
+  const auto pause = has_waited ? owner_.budget.pause_after_poll(now) : poll_budget::interval;
   if (const auto changed = value_in_result<topics>(*o.results.begin()).value_or(topics())) {
     for (const auto topic : *changed) owner_.reads.on_change(topic);
     return pause;

@@ -1,5 +1,6 @@
-// Asks one replica of a group what has changed. Each poll is a stale read that waits there for the
-// next entry. Positions are log indexes, so any other replica can go on from them.
+// Asks the leader of a group what has changed, since the followers of a busy host learn of a commit
+// late. Each poll waits there for the next change. Positions are log indexes, so any other replica
+// can go on from them.
 //
 // Part of the read_watcher actor.
 #pragma once
@@ -7,6 +8,7 @@
 #include <functional>
 
 #include "actors/programs/sessions/server_rotation.h"
+#include "actors/programs/waiting/poll_budget.h"
 #include "actors/programs/waiting/watched_reads.h"
 #include "actors/protocol/messages/alarm.h"
 #include "actors/protocol/messages/deadlines.h"
@@ -19,6 +21,7 @@ class change_poller {
   struct owner {
     caf::event_based_actor* self;
     watched_reads& reads;
+    poll_budget& budget;
     std::function<void()> advance;  // called after each poll
     duration timeout;               // of a poll
     size_t groups;

@@ -68,7 +68,7 @@ class read_watcher final : public compat::event_actor {
     if (servers.empty()) servers.emplace_back(o.servers, o.find_servers);
     for (size_t i = 0; i < servers.size(); ++i) {
       auto& g = groups_.emplace_back();
-      g.poller.emplace(change_poller::owner{this, g.reads, [this, i] { advance(i); },
+      g.poller.emplace(change_poller::owner{this, g.reads, budget_, [this, i] { advance(i); },
                                             o.attempt_timeout, servers.size()},
                        servers[i]);
     }
@@ -150,6 +150,7 @@ class read_watcher final : public compat::event_actor {
 
   const std::shared_ptr<waiter_intake> intake_;
   caf::actor front_;
+  poll_budget budget_;
   std::deque<group> groups_;
   alarm next_repeats_;
 };

@@ -79,8 +79,10 @@ struct read {
   uint64_t incarnation = 0;    // as in propose
   trace_context trace = {};
   group_id group = {};
-  log_index min_applied = {};  // a stale read waits until the node has applied this entry
-  uint64_t directory_id = 0;   // as in propose
+  // The read waits until the node has applied this entry, and is then a stale one. With another
+  // `mode` than that, the node is the leader.
+  log_index min_applied = {};
+  uint64_t directory_id = 0;  // as in propose
 };
 
 // The answer to propose and read.

@@ -45,6 +45,16 @@ class machine_activity {
     machine_activity& of_;
   };
 
+  // While it lives, this thread works for a machine whose own thread waits for it. `of` may be
+  // null.
+  class helper_scope {
+   public:
+    explicit helper_scope(machine_activity* of) { of_thread.store(of, relaxed); }
+    ~helper_scope() { of_thread.store(nullptr, relaxed); }
+    helper_scope(const helper_scope&) = delete;
+    helper_scope& operator=(const helper_scope&) = delete;
+  };
+
   // While it lives, the machine runs a request that is not in the log, and so can be refused.
   class request {
    public:

@@ -87,6 +87,13 @@ caf::result<outcome> request_router::read_stale(const read& m) {
   return caf::delegated<outcome>{};
 }
 
+caf::result<outcome> request_router::read_stale_at_leader(read m) {
+  m.mode = read_mode::stale;
+  const auto id = voter_.leader(now());
+  const auto leader = leader_ || id == node_.id ? peer_actor() : peers_.find(id);
+  return leader ? forward(addressed(std::move(m), id), leader) : read_stale(m);
+}
+
 // Thesis 6.4. The leader answers an empty read with its read index, and this node answers the
 // queries when it has applied as much.
 caf::result<outcome> request_router::read_at_follower(const read& m) {

@@ -27,6 +27,8 @@ class request_router : server_part {
   template <class Request>
   caf::result<outcome> to_leader(Request m);
   caf::result<outcome> read_stale(const read& m);
+  // At this node, if it knows no other leader.
+  caf::result<outcome> read_stale_at_leader(read m);
   caf::result<outcome> read_at_follower(const read& m);
 
   caf::result<admin_reply> to_node(const admin_request& m, node_id to);

@@ -23,6 +23,7 @@ caf::result<outcome> server::on_read(read& m) {
   // The leader's answer is as good as this node's own, which would never come.
   if (suspects_.hangs()) return forward(m);
   if (m.mode == read_mode::stale) return router_.read_stale(m);
+  if (m.min_applied) return router_.read_stale_at_leader(m);
   if (m.mode != read_mode::follower || leader_) return forward(m);
   if (sleep_) sleep_->on_client_request();
   return router_.read_at_follower(m);

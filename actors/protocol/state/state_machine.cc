@@ -551,6 +551,12 @@ void state_machine::answer(const query& q) {
       break;
     }
   }
+  if (results.size() == 1 && hooks_.has_no_news(*q.queries.begin(), *results.begin())) {
+    auto again = q;
+    again.index = applied_.next();
+    queries_.add(std::move(again));
+    return watch_expiry();
+  }
   done_.reads += results.size();
   if (span && answer.code == raft_errc::none) finish(span), q.span->succeed();
   q.to.deliver(self_, std::move(answer));

@@ -42,6 +42,10 @@ class wrapper_hooks {
   virtual std::string_view predecessor() const { return {}; }
   // Whether timers, tasks or deliveries wait for `ctl release`. The node asks after each batch.
   virtual bool awaits_release() const { return false; }
+  // Whether this query polls for news, and its result has none. It then waits for the next entry.
+  virtual bool has_no_news(std::string_view /*question*/, std::string_view /*result*/) const {
+    return false;
+  }
   // Whether this command, which it has applied, was passed on. Subscribers get only those that
   // were. Neither function may throw.
   virtual bool took_effect(log_index /*at*/, std::string_view /*command*/) const { return true; }

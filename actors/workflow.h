@@ -43,7 +43,7 @@ void check_workflow([[maybe_unused]] const W& input, [[maybe_unused]] flow<W>& w
     static_assert(sizeof(W) == 0,
                   "a workflow needs a public `Result run(troupe::flow<W>& w) const`");
   else if constexpr (noexcept(input.run(w)))
-    static_assert(sizeof(W) == 0, "`run` waits by an exception, so it must not be `noexcept`");
+    static_assert(sizeof(W) == 0, "`run` may wait by an exception, so it must not be `noexcept`");
   else if constexpr (is_error_result<decltype(input.run(w))>)
     static_assert(sizeof(W) == 0, "`run` fails by throwing: let it return a plain value");
   else if constexpr (codec::is_a<decltype(input.run(w)), step>)
@@ -93,7 +93,8 @@ struct workflow {
   using public_messages = decltype(public_messages_of<W>());
   using timers = types<entity_detail::workflow_timer>;
   using tasks = decltype(tasks_of<W>());
-  using rows = types<entity_detail::journal_page, entity_detail::journal_answer>;
+  using rows = types<entity_detail::journal_page, entity_detail::journal_answer,
+                     entity_detail::journal_item>;
   using retired = std::conditional_t<is_retired_type<W>, whole_type, decltype(retired_of<W>())>;
   static constexpr size_t shard_count = entity_detail::shard_count<W>();
   static constexpr version_range versions = entity_detail::versions_of_workflow<W>();
@@ -105,32 +106,32 @@ struct workflow {
     return id_of<entity_detail::request_to<workflow, workflow_result>>();
   }
 
-  caf::expected<void> on(const W& m, effects& fx) {
-    using entity_detail::encode_state;
-    if (!input) input = m;
-    return typed(*this, fx).handle(&run::on_start, encode_state(input.value()) == encode_state(m));
+  // The handlers work on the bytes of the state.
+  static caf::expected<void> on(const W& /*m*/, effects& fx) {
+    return start_run(entity_detail::write_of(fx), type());
   }
-  caf::expected<result_type> on(const workflow_result& /*m*/) const {
-    if (auto why = error_of_run(journal)) return why;
+  caf::expected<result_type> on(const workflow_result& /*m*/, const entity_context& context) const {
+    const auto bytes = result_of_run(entity_detail::write_of(context), type());
+    if (!bytes) return bytes.error();
     if constexpr (std::is_void_v<result_type>)
       return {};
     else
-      return result.value();
+      return codec::decode_stored<result_type>(*bytes).value();
   }
-  caf::expected<void> on(const cancel_workflow& m, effects& fx) {
-    return typed(*this, fx).handle(&run::on_cancel, m);
+  static caf::expected<void> on(const cancel_workflow& m, effects& fx) {
+    return cancel_run(entity_detail::write_of(fx), type(), m);
   }
   template <class M>
   requires(decltype(entity_detail::messages_of_workflow<W>())::template has<M>)
-      caf::expected<void> on(const M& m, effects& fx) {
-    return typed(*this, fx).handle(&run::on_message, id_of<M>(), codec::description_of<M>().schema,
-                                   codec::encode(m));
+      caf::expected<void> on(const M& /*m*/, effects& fx) {
+    return give_message_to_run(entity_detail::write_of(fx), type(), id_of<M>(),
+                               codec::description_of<M>().schema);
   }
-  void on(const entity_detail::run_ended& m, effects& fx) {
-    static_cast<void>(typed(*this, fx).handle(&run::on_child_ended, m));
+  static void on(const entity_detail::run_ended& m, effects& fx) {
+    tell_run_of_other(entity_detail::write_of(fx), type(), m);
   }
-  caf::expected<void> on(const entity_detail::workflow_timer& m, effects& fx) {
-    return typed(*this, fx).handle(&run::on_timer, m);
+  static caf::expected<void> on(const entity_detail::workflow_timer& m, effects& fx) {
+    return wake_run(entity_detail::write_of(fx), type(), m);
   }
 
   // A call without a handler for its response is repeated if it meets a limit at its target.
@@ -139,12 +140,13 @@ struct workflow {
   // The handler of all other responses.
   template <class Request, class Result>
   static void on_response(const response<Request, Result>& r, entity_detail::entity_write& write) {
-    on_answer({r.id, &codec::description_of<Result>().schema,
-               r.result ? std::optional(codec::encode(*r.result)) : std::nullopt,
-               r.is_result_lost ? "it was handled, but its result is lost" : r.error_text()},
-              write);
+    give_answer_to_run(write, type(),
+                       {r.id, &codec::description_of<Result>().schema,
+                        r.result ? std::optional(codec::encode(*r.result)) : std::nullopt, r.error,
+                        r.is_result_lost});
   }
 
+  // These describe the state, whose bytes a run_store reads and writes.
   entity_detail::journal journal;
   std::optional<W> input, restarted_with;
   std::optional<stored_result> result;
@@ -154,58 +156,26 @@ struct workflow {
   }
 
  private:
-  using run = entity_detail::workflow_run;
-
-  class typed final : public entity_detail::typed_run {
-   public:
-    typed(workflow& state, const effects& fx)
-        : state_(state), run_(state.journal, entity_detail::write_of(fx), *this) {}
-    caf::expected<void> handle(auto event, auto&&... arguments) {
-      if (auto why = (run_.*event)(std::forward<decltype(arguments)>(arguments)...)) return why;
-      run_.save();
-      return {};
-    }
-
-   private:
-    void call(entity_detail::replay& pass) override {
-      flow<W> w(pass, next_input_);
-      const W& current = state_.restarted_with ? *state_.restarted_with : state_.input.value();
-      entity_detail::check_workflow(current, w);
-      if constexpr (!std::is_void_v<result_type>) {
-        result_ = current.run(w);
-      } else if constexpr (entity_detail::has_function<W>) {
-        static_cast<void>(current.run(w));
-        result_.emplace();
-      }
-    }
-    void keep_ending() override {
-      if (next_input_)
-        state_.restarted_with = std::move(next_input_);
-      else
-        state_.result = std::move(result_);
-    }
-    entity_detail::run_ended result() const override {
-      return {codec::description_of<stored_result>().schema, codec::encode(state_.result.value()),
-              ""};
-    }
-    timer_delay retention() const override {
-      if constexpr (requires { W::result_retention; }) return timer_delay::of(W::result_retention);
-      return timer_delay::of(std::chrono::hours(24));
-    }
-
-    workflow& state_;
-    run run_;
-    std::optional<W> next_input_;
-    std::optional<stored_result> result_;
-  };
-
-  static void on_answer(const entity_detail::step_answer& answer,
-                        entity_detail::entity_write& write) {
-    const auto& stored = write.state();
-    if (!stored) return;
-    auto state = entity_detail::decode_state<workflow>(*stored);
-    static_cast<void>(typed(state, effects(write)).handle(&run::on_answer, answer));
-    write.finish(entity_detail::encode_state(state));
+  static const entity_detail::workflow_type& type() {
+    static const entity_detail::workflow_type made{
+        codec::description_of<W>(), codec::description_of<stored_result>(), retention(), call};
+    return made;
+  }
+  static timer_delay retention() {
+    if constexpr (requires { W::result_retention; }) return timer_delay::of(W::result_retention);
+    return timer_delay::of(std::chrono::hours(24));
+  }
+  static std::string call(entity_detail::replay& pass, std::string_view input) {
+    const auto current = codec::decode_stored<W>(input);
+    if (!current) pass.stop("it cannot load its input");
+    flow<W> w(pass);
+    entity_detail::check_workflow(*current, w);
+    if constexpr (!std::is_void_v<result_type>)
+      return entity_detail::checked_bytes_of<result_type>(current->run(w),
+                                                          "the result could not be decoded again");
+    else if constexpr (entity_detail::has_function<W>)
+      static_cast<void>(current->run(w));
+    return "";
   }
 };
 

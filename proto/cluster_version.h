@@ -24,6 +24,7 @@ enum class cluster_version : uint16_t {
   initial_states = 7,  // a decision has the description of the leader's program
   served_time = 7,     // windows and retentions leave out the time of an outage
   held_imports = 7,    // an import holds the timers and tasks, as a restore does
+  large_runs = 7,      // a run keeps large values in rows, and tells its waiters which input it has
 
   // That of the last release, which every member supports. A leader logs at least this version
   // before its first command.

@@ -13,6 +13,11 @@ namespace troupe {
 
 template <class E>
 class entity_effects;
+class entity_context;
+
+namespace entity_detail {
+inline const entity_write& write_of(const entity_context& context);
+}
 
 // A `const` handler may take this as its second parameter.
 class entity_context {
@@ -30,6 +35,8 @@ class entity_context {
   }
 
  private:
+  friend const entity_detail::entity_write& entity_detail::write_of(const entity_context& context);
+
   const entity_detail::entity_write& write_;
 };
 
@@ -39,6 +46,8 @@ template <class E>
 entity_write& write_of(const entity_effects<E>& fx) {
   return fx.write_;
 }
+
+inline const entity_write& write_of(const entity_context& context) { return context.write_; }
 
 // The braces rule out a handler that takes its effects as `auto&`.
 template <class E, class M>

@@ -177,12 +177,13 @@ auto call_handler(E& state, const M& m, entity_write& w) {
   }
 }
 
-// Nobody gets the value that the handler of an event returns, so its type need not be storable.
+// Nobody gets the value that the handler of an event returns, so its type need not be storable. A
+// workflow loads and stores its state itself.
 template <class E, bool IsEvent, class M>
 void handle(const M& m, entity_write& w) {
   using chosen = handler_of<E, M, IsEvent>;
   const auto& stored = w.state();
-  E state = stored ? decode_state<E>(*stored) : E{};
+  E state = stored && !is_workflow<E> ? decode_state<E>(*stored) : E{};
   w.result().assign(1, value_follows);
   if constexpr (!std::is_same_v<typename chosen::returned, typename chosen::value>) {
     const auto result = call_handler<E, IsEvent>(state, m, w);
@@ -194,7 +195,7 @@ void handle(const M& m, entity_write& w) {
   } else {
     codec::append(w.result(), call_handler<E, IsEvent>(state, m, w));
   }
-  if constexpr (IsEvent || !chosen::is_read) w.finish(encode_state(state));
+  if constexpr ((IsEvent || !chosen::is_read) && !is_workflow<E>) w.finish(encode_state(state));
 }
 
 template <class... Es>

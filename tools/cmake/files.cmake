@@ -41,11 +41,13 @@ set(troupe_library_units
   "actors/entities/leader/attempt_evaluation.cc
     actors/entities/leader/due_work.cc
     actors/entities/leader/evaluation.cc
+    actors/entities/leader/first_attempts.cc
     actors/entities/leader/incoming_calls.cc
     actors/entities/leader/outcome_encoder.cc
     actors/entities/leader/outcome_maker.cc
     actors/entities/leader/response_rules.cc
     actors/entities/leader/row_purge.cc
+    actors/entities/leader/run_notices.cc
     actors/entities/leader/task_evaluation.cc
     actors/entities/leader/turns.cc"
   "actors/entities/machine/batch_prefetch.cc
@@ -68,6 +70,7 @@ set(troupe_library_units
     actors/entities/release_0_5/request_state.cc"
   "actors/entities/replica/agenda_index.cc
     actors/entities/replica/change_index.cc
+    actors/entities/replica/entity_cache.cc
     actors/entities/replica/entity_memory.cc
     actors/entities/replica/entity_metrics.cc
     actors/entities/replica/entity_table.cc
@@ -88,10 +91,16 @@ set(troupe_library_units
     actors/entities/tasks/task_courier.cc
     actors/entities/tasks/task_runner.cc
     actors/entities/tasks/worker_threads.cc"
-  "actors/entities/workflows/journal.cc
+  "actors/entities/workflows/function_pass.cc
+    actors/entities/workflows/function_thread.cc
+    actors/entities/workflows/journal.cc
     actors/entities/workflows/journal_report.cc
-    actors/entities/workflows/journal_rows.cc
     actors/entities/workflows/replay.cc
+    actors/entities/workflows/result_retention.cc
+    actors/entities/workflows/run_entries.cc
+    actors/entities/workflows/run_inbox.cc
+    actors/entities/workflows/run_steps.cc
+    actors/entities/workflows/run_store.cc
     actors/entities/workflows/workflow_run.cc"
   "actors/hosts/admin_threads.cc
     actors/hosts/all_groups.cc
@@ -679,11 +688,13 @@ set(troupe_headers
   "actors/entities/leader/attempt_evaluation.h"
   "actors/entities/leader/due_work.h"
   "actors/entities/leader/evaluation.h"
+  "actors/entities/leader/first_attempts.h"
   "actors/entities/leader/incoming_calls.h"
   "actors/entities/leader/outcome_encoder.h"
   "actors/entities/leader/outcome_maker.h"
   "actors/entities/leader/response_rules.h"
   "actors/entities/leader/row_purge.h"
+  "actors/entities/leader/run_notices.h"
   "actors/entities/leader/task_evaluation.h"
   "actors/entities/leader/turns.h"
   "actors/entities/local_shard.h"
@@ -713,6 +724,7 @@ set(troupe_headers
   "actors/entities/replica/agenda_index.h"
   "actors/entities/replica/attempt_table.h"
   "actors/entities/replica/change_index.h"
+  "actors/entities/replica/entity_cache.h"
   "actors/entities/replica/entity_memory.h"
   "actors/entities/replica/entity_metrics.h"
   "actors/entities/replica/entity_table.h"
@@ -746,12 +758,22 @@ set(troupe_headers
   "actors/entities/tasks/task_worker.h"
   "actors/entities/tasks/worker_threads.h"
   "actors/entities/workflows/flow.h"
+  "actors/entities/workflows/function_pass.h"
+  "actors/entities/workflows/function_thread.h"
   "actors/entities/workflows/journal.h"
   "actors/entities/workflows/journal_report.h"
-  "actors/entities/workflows/journal_rows.h"
   "actors/entities/workflows/replay.h"
+  "actors/entities/workflows/result_retention.h"
+  "actors/entities/workflows/run_entries.h"
+  "actors/entities/workflows/run_inbox.h"
+  "actors/entities/workflows/run_limits.h"
+  "actors/entities/workflows/run_steps.h"
+  "actors/entities/workflows/run_store.h"
+  "actors/entities/workflows/run_waiters.h"
+  "actors/entities/workflows/step_request.h"
   "actors/entities/workflows/workflow_messages.h"
   "actors/entities/workflows/workflow_run.h"
+  "actors/entities/workflows/workflow_type.h"
   "actors/entities_on_disk.h"
   "actors/entity.h"
   "actors/exactly_once.h"
@@ -980,6 +1002,7 @@ set(troupe_headers
   "actors/programs/typed_front.h"
   "actors/programs/waiting/change_poller.h"
   "actors/programs/waiting/change_ring.h"
+  "actors/programs/waiting/poll_budget.h"
   "actors/programs/waiting/read_watcher.h"
   "actors/programs/waiting/waiters.h"
   "actors/programs/waiting/watched_reads.h"

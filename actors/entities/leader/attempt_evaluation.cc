@@ -12,8 +12,12 @@ using attempt_phase = attempt_record::phase;
 std::string attempt_evaluation::take(const attempt_changes& changes) {
   has_all_hosts_ = changes.has_all_hosts;
   receipt_.paused = paused_types();
-  for (const auto& change : changes.all)
-    if (!take_change(change)) receipt_.refused.insert(change.agenda_id);
+  for (const auto& change : changes.all) {
+    const auto at = change.agenda_id;
+    const bool is_stopping = draft_.is_stopping(at);
+    if (!take_change(change)) receipt_.refused.insert(at);
+    if (is_stopping && !draft_.record_of(at).is_open()) maker_.cancel_task(at);
+  }
   return result_with(receipt_);
 }
 
@@ -60,7 +64,8 @@ bool attempt_evaluation::begin(const attempt_change& change, attempt_record reco
   if (store_.content().is_frozen || store_.asked().is_held() || progress.due > now_ ||
       progress.failed_attempts != change.failed_attempts ||
       (is_own && record.newest.number > change.attempt.number) ||
-      receipt_.paused.contains(store_.content().tasks.all().at(at).type))
+      (receipt_.paused.contains(store_.content().tasks.all().at(at).type) &&
+       !progress.is_stopping()))
     return false;
   if (record.is_open() && !is_own) {
     if (record.state == attempt_phase::lingering) {
@@ -70,6 +75,11 @@ bool attempt_evaluation::begin(const attempt_change& change, attempt_record reco
       set_due(at, now_ + attempt_changes::lease_ms);
     }
     maker_.add_attempt_step({at, record});
+    return false;
+  }
+  // A stopping task gets no further attempt. Its last one has ended, so take() cancels it.
+  if (progress.is_stopping() && record.newest != change.attempt) {
+    maker_.add_attempt_step({at, {.has_run = true}});
     return false;
   }
   // A suspect may end this host too, so the shard must be able to do without it.

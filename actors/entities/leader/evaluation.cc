@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/entities/leader/run_notices.h"
 #include "actors/protocol/messages/http_error.h"
 #include "actors/protocol/recorder/machine_activity.h"
 
@@ -66,7 +67,8 @@ handled_message evaluation::handle_request(const addressed_message& m) {
   return h;
 }
 
-// A repeat in the same evaluation is postponed until the table has the first result.
+// A repeat in the same evaluation is postponed until the table has the first result. The errors of
+// a workflow's entity are Troupe's own, such as that the run has not started yet, so none is kept.
 std::string evaluation::idempotent(std::string_view payload, uint64_t window_ms,
                                    const translator& to_own) {
   const auto write = codec::decode<idempotent_request>(payload).value_or(idempotent_request());
@@ -76,10 +78,11 @@ std::string evaluation::idempotent(std::string_view payload, uint64_t window_ms,
   const auto& own = draft().program().description().types;
   auto record = keys_.record_of(write, codec::encode(m->to), window_ms, own);
   if (auto answer = keys_.answer_to(record, own)) return *std::move(answer);
-  if (const auto why = maker_.check_memory()) return error_result(why);
+  const bool is_run = draft().program().at(m->to.type).is_workflow;
+  if (const auto why = maker_.check_memory(); why && !is_run) return error_result(why);
   if (!new_keys_.insert(record.key).second) postponed_.insert(m->to);
   auto h = handle_request(*m);
-  if (is_final(h)) maker_.set_key(std::move(record));
+  if (is_run ? !h.error : is_final(h)) maker_.set_key(std::move(record));
   return std::move(h.result);
 }
 
@@ -216,7 +219,9 @@ std::string evaluation::end_failures(std::optional<uint64_t> dropped) {
     if ((dropped && id != *dropped) || !draft().is_pending(agenda_id, *m)) continue;
     event_end end{m->is(entity_message::kind::timer), m->id, agenda_id};
     if (!dropped) end.retry = {timer_queue, "", draft().now().value + 1};
+    if (!dropped) notify_run(maker_, m->to, {workflow_timer::purpose::retry_undo});
     maker_.add_outcome({.entity = m->to, .event = std::move(end)});
+    if (dropped) notify_run(maker_, m->to, {workflow_timer::purpose::timer_dropped, m->id});
     ++count;
   }
   return result_with(count);

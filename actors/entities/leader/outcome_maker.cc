@@ -158,15 +158,24 @@ void outcome_maker::admit(handled_message& h, bool ignores_memory) {
                    absl::StrCat("a write makes at most ", max_outcome_bytes, " bytes of result, ",
                                 h.rows.records.empty() ? "" : "rows, ", "timers and calls")));
   const auto of_timers = growth_of_timers(h.outcome);
-  h.fail(why::limit, check_queues(h.outcome, of_timers > 0));
+  h.fail(why::limit, check_queues(h, of_timers > 0));
   if (h.error) return;
-  h.fail(why::limit, take_space(growth_of_state(h.outcome) + h.rows.growth,
-                                of_timers + growth_of_calls(h.outcome), ignores_memory));
+  h.fail(why::limit,
+         take_space(growth_of_state(h.outcome) + h.rows.growth,
+                    of_timers + growth_of_calls(h.outcome), ignores_memory || h.is_accepted_work));
   if (h.error) return;
+  // Before version 7, another leader would take a stopping task for an ordinary one.
+  const bool awaits_attempts = !h.cancelled_tasks.empty() && draft_.store().has_large_runs() &&
+                               draft_.program().at(h.outcome.entity.type).is_workflow;
   add_outcome(std::exchange(h.outcome, {}));
   add_rows(std::move(h.rows));
   open_window(h.window_ms);
-  for (const auto agenda_id : h.cancelled_tasks) cancel_task(agenda_id);
+  for (const auto agenda_id : h.cancelled_tasks) {
+    if (awaits_attempts && draft_.tasks().record_of(agenda_id).is_open())
+      stop_task(agenda_id);
+    else
+      cancel_task(agenda_id);
+  }
 }
 
 absl::Status outcome_maker::encode(handled_message& h) {
@@ -177,7 +186,13 @@ absl::Status outcome_maker::encode(handled_message& h) {
   return absl::OkStatus();
 }
 
-// The response is due work, so that the write adds only a few bytes for each task.
+// A run gets the response only after the attempt, which could otherwise act after its undo step.
+void outcome_maker::stop_task(uint64_t agenda_id) {
+  auto progress = *draft_.tasks().progress_of(agenda_id);
+  if (std::exchange(progress.error, task_progress::stopping) != task_progress::stopping)
+    add_task_step({agenda_id, std::move(progress)});
+}
+
 void outcome_maker::cancel_task(uint64_t agenda_id) {
   const auto* progress = draft_.tasks().progress_of(agenda_id);
   TROUPE_CHECK(progress != nullptr, "a handler cancels only a task that is pending");
@@ -271,6 +286,9 @@ void outcome_maker::add_outcome(entity_outcome&& o) {
   const bool is_whole = o.state.how == state_change::kind::whole;
   auto patch = is_whole ? patch_against(draft_.find(o.entity), o.state) : std::nullopt;
   draft_.add(o);
+  for (auto id = draft_.last_id() - o.effects.size(); const auto& effect : o.effects)
+    if (++id; effect.is_job() && !effect.imported_id)
+      new_tasks_.push_back({id, type_of_entry(effect.entry)});
   entry_bytes_ += size_of_outcome(o);
   if (patch) o.state = *std::move(patch);
   add_step(std::move(o));
@@ -359,15 +377,17 @@ caf::error outcome_maker::take_space(int64_t of_records, int64_t of_effects, boo
 
 // Clients and timers are postponed long before these bounds on calls are reached. The bounds stop
 // calls between entities that multiply for ever. Such a call fails, since waiting would block the
-// calls behind it.
-caf::error outcome_maker::check_queues(const entity_outcome& o, bool adds_timers) const {
+// calls behind it. Accepted work has twice the room, so that new work cannot keep it from its end.
+caf::error outcome_maker::check_queues(const handled_message& h, bool adds_timers) const {
+  const auto& o = h.outcome;
+  const size_t room = h.is_accepted_work ? 2 : 1;
   for (const auto& effect : o.effects) {
     if (!effect.is_call() && !adds_timers) continue;
     const auto* what = effect.is_call() ? "waiting calls" : effect.is_job() ? "tasks" : "timers";
     if (draft_.usage().of(effect.queue, o.entity) >= max_key_bytes)
       return make_error(raft_errc::busy, absl::StrCat("the entity has too many ", what));
-    if (effect.is_call() ? draft_.call_bytes() >= max_call_bytes
-                         : draft_.timer_bytes() >= agenda::max_timer_bytes)
+    if (effect.is_call() ? draft_.call_bytes() >= room * max_call_bytes
+                         : draft_.timer_bytes() >= room * agenda::max_timer_bytes)
       return make_error(raft_errc::busy, absl::StrCat("the shard has too many ", what));
   }
   return {};

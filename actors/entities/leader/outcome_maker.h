@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/entities/leader/outcome_encoder.h"
 #include "actors/entities/leader/turns.h"
@@ -21,9 +22,9 @@ class outcome_maker {
   static constexpr size_t max_call_bytes = 1 << 30;
 
   // The references must outlive it.
-  outcome_maker(const shard_store& store, outcome_encoder& encoder, turns& time,
-                machine::moment now, free_space free)
-      : draft_(store, now), encoder_(encoder), turns_(time), free_(free) {
+  outcome_maker(const shard_store& store, entity_cache& cache, outcome_encoder& encoder,
+                turns& time, machine::moment now, free_space free)
+      : draft_(store, now, &cache), encoder_(encoder), turns_(time), free_(free) {
     turns_.begin_evaluation();
   }
 
@@ -39,6 +40,12 @@ class outcome_maker {
   }
   bool has_steps() const { return !entry_.steps.empty(); }
   uint64_t last_number() const { return last_number_; }
+  struct new_task {
+    uint64_t agenda_id = 0;
+    type_hash wrapper = 0;
+  };
+  // Those that the handlers of this evaluation have run.
+  const std::vector<new_task>& new_tasks() const { return new_tasks_; }
 
   // The next handlers answer a sender that converts their results so. Null: it reads any result.
   void set_sender(const translator* to_sender) { to_sender_ = to_sender; }
@@ -68,6 +75,8 @@ class outcome_maker {
   void clear_rows(type_hash type, const entity_id& owner);
   void add_step(auto step) { entry_.steps.emplace_back(std::move(step)); }
   void add_task_step(task_step step);
+  // The response is due work, so that the write adds only a few bytes for each task.
+  void cancel_task(uint64_t agenda_id);
   void add_attempt_step(attempt_step step);
   void add_set_aside_step(set_aside_step step);
   void skip_ids(uint64_t up_to);
@@ -86,12 +95,12 @@ class outcome_maker {
   void add_rows(row_changes&& rows);
   // Has the shard watch for outages during a retention that begins now; 0: none does.
   void open_window(uint64_t ms);
-  void cancel_task(uint64_t agenda_id);
+  void stop_task(uint64_t agenda_id);
   absl::Status add_migrated(const entity_id& entity);
   int64_t growth_of_timers(const entity_outcome& o) const;
   int64_t growth_of_state(const entity_outcome& o) const;
   caf::error take_space(int64_t of_records, int64_t of_effects, bool ignores_limits);
-  caf::error check_queues(const entity_outcome& o, bool adds_timers) const;
+  caf::error check_queues(const handled_message& h, bool adds_timers) const;
 
   shard_draft draft_;
   outcome_encoder& encoder_;
@@ -101,6 +110,7 @@ class outcome_maker {
   uint64_t last_number_ = draft_.store().content().last_number;
   outcome_entry entry_{.begins_evaluation = true};
   size_t entry_bytes_ = 0;
+  std::vector<new_task> new_tasks_;
   bool has_refused_ = false;
   const std::string head_ =
       bytes_of({for_shard(shard_request::outcomes), "", cluster_version::outcomes});

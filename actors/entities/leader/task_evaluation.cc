@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/entities/leader/attempt_evaluation.h"
+#include "actors/entities/leader/run_notices.h"
 #include "actors/programs/description/response.h"
 
 namespace troupe::entity_detail {
@@ -37,12 +38,16 @@ caf::error task_evaluation::take_report(const task_report& report, const transla
     return finish(at, make(task.id, store_.pending(at).entry.body, *result));
   }
   if (report.failed_attempts != draft_.progress_of(at)->failed_attempts) return {};
+  if (draft_.is_stopping(at)) return finish(at, failure_of(at, task_cancelled));
   const auto error = to_text(error_in(report.result)).substr(0, max_error_bytes);
   log_failure(store_.pending(at).to.key,
               "has a failed attempt of " + store_.program().name_of(task.type), error);
   if (report.is_last) return finish(at, failure_of(at, error));
   const auto due = maker_.draft().now().value + report.backoff_ms;
   maker_.add_task_step({at, task_progress{report.failed_attempts + 1, due, error}});
+  // A host of release 0.7.0 would not know the alarm that the run may set.
+  if (store_.has_large_runs())
+    notify_run(maker_, store_.pending(at).to, {workflow_timer::purpose::attempt_failed, task.id});
   // A new suspect stays one, since its error may be the beginning of a crash.
   auto record = draft_.record_of(at);
   if (record.is_empty()) return {};

@@ -32,15 +32,18 @@ shard_account::~shard_account() {
   for (const auto& [type, usage] : types_) host_->metrics.replace_usage(type, usage, {});
 }
 
+// An open run grows whatever the limit is, so it counts the room for a few further steps.
 void shard_account::update(const shard_store& store, const idempotency_table& keys) {
+  constexpr int64_t reserve_of_run = 256;
   const auto records = static_cast<int64_t>(store.record_bytes());
-  const auto others = static_cast<int64_t>(store.other_bytes() + keys.bytes());
-  host_->memory.add(records - std::exchange(record_bytes_, records),
-                    others - std::exchange(other_bytes_, others));
+  auto others = static_cast<int64_t>(store.other_bytes() + keys.bytes());
   for (const auto type : store.program().type_ids()) {
     const auto now = usage_of(store, type);
+    others += reserve_of_run * now.runs[std::to_underlying(run_phase::open)];
     host_->metrics.replace_usage(type, std::exchange(types_[type], now), now);
   }
+  host_->memory.add(records - std::exchange(record_bytes_, records),
+                    others - std::exchange(other_bytes_, others));
 }
 
 }  // namespace troupe::entity_detail

@@ -5,10 +5,11 @@
 
 #include "actors/entities/leader/attempt_evaluation.h"
 #include "actors/entities/leader/evaluation.h"
+#include "actors/entities/leader/first_attempts.h"
+#include "actors/entities/leader/run_notices.h"
 #include "actors/entities/leader/task_evaluation.h"
 #include "actors/entities/machine/batch_prefetch.h"
 #include "actors/entities/outside/entity_import.h"
-#include "actors/entities/workflows/workflow_messages.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
@@ -21,10 +22,16 @@ bool have_same_effect(const command_format::readers& a, const command_format::re
   return fields(a) == fields(b);
 }
 
-bool erases_ended_run(const shard_program& program, const addressed_message& m) {
-  if (!m.is(entity_message::kind::timer) || !program.at(m.to.type).is_workflow) return false;
-  const auto timer = codec::decode_stored<workflow_timer>(m.wrapped());
-  return timer && timer->what == workflow_timer::purpose::erase;
+// Why an operator must not drop this event; null if it may go.
+const char* reason_to_keep(const shard_program& program, const addressed_message& m) {
+  if (!m.is(entity_message::kind::timer) || !program.at(m.to.type).is_workflow) return nullptr;
+  const auto what =
+      codec::decode_stored<workflow_timer>(m.wrapped()).value_or(workflow_timer()).what;
+  if (what == workflow_timer::purpose::erase)
+    return "that timer only erases a run that has ended, which would otherwise stay for ever";
+  if (what == workflow_timer::purpose::resume)
+    return "that timer only resumes a run, which would otherwise never end: use `ctl abandon`";
+  return nullptr;
 }
 
 // A timer or a response that waits for its retry is dropped, and a task gets an error.
@@ -35,21 +42,41 @@ std::string cancel_held(outcome_maker& maker, uint64_t agenda_id) {
     return task_evaluation(maker).fail(agenda_id);
   const auto m = store.pending(agenda_id);
   if (!maker.draft().is_pending(agenda_id, m)) return result_with(uint64_t{0});
-  if (erases_ended_run(store.program(), m))
-    return error_result(make_error(
-        raft_errc::invalid,
-        "that timer only erases a run that has ended, which would otherwise stay for ever"));
+  if (const auto* why = reason_to_keep(store.program(), m))
+    return error_result(make_error(raft_errc::invalid, why));
   maker.add_outcome(
       {.entity = m.to, .event = event_end{m.is(entity_message::kind::timer), m.id, agenda_id}});
+  notify_run(maker, m.to, {workflow_timer::purpose::timer_dropped, m.id});
   return result_with(uint64_t{1});
+}
+
+std::string abandon_run(outcome_maker& maker, const std::string& type, const std::string& key) {
+  const auto refuse = [](raft_errc code, std::string_view why) {
+    return error_result(make_error(code, std::string(why)));
+  };
+  const auto& program = maker.draft().program();
+  const auto id = program.type_named(type);
+  if (!id.ok()) return refuse(raft_errc::invalid, std::string(id.status().message()));
+  if (!program.at(*id).is_workflow) return refuse(raft_errc::invalid, type + " is no workflow");
+  if (maker.draft().store().content().is_frozen)
+    return refuse(raft_errc::not_ready, "an operator has frozen the entities");
+  const auto why = notify_run(maker, {*id, key}, {workflow_timer::purpose::abandon});
+  return why.empty() ? result_with(uint64_t{1}) : refuse(raft_errc::invalid, why);
 }
 
 }  // namespace
 
 // Those of one evaluation.
 struct shard_evaluator::evaluations {
+  std::string_view finish_entry(std::string result) {
+    if (commands_left == 0) begin_first_attempts(maker, offer);
+    return maker.finish_entry(std::move(result));
+  }
+
   outcome_maker& maker;
   evaluation messages;
+  const attempt_offer& offer;
+  size_t commands_left = 0;  // after the one that is evaluated
   task_evaluation tasks{maker};
   entity_import imports{maker};
 };
@@ -57,6 +84,7 @@ struct shard_evaluator::evaluations {
 void shard_evaluator::start_over() {
   encoder_ = nullptr;
   due_work_ = {};
+  cache_.clear();
 }
 
 evaluated_commands shard_evaluator::evaluate(machine::moment now,
@@ -90,17 +118,18 @@ void shard_evaluator::prepare_encoder(const command_format::readers& members) {
 evaluated_commands shard_evaluator::outcomes_of(machine::moment now, frames_view commands) {
   TROUPE_CHECK(store_.has_outcomes(), "the first evaluation of a shard makes only a decision");
   prefetch_for_requests(store_, commands);
-  outcome_maker maker(store_, *encoder_, turns_, now, memory_.measure());
+  outcome_maker maker(store_, cache_, *encoder_, turns_, now, memory_.measure());
   // The pass is taken out, so that the next one starts afresh after an exception.
   auto pass = std::exchange(due_work_, {});
   incoming_calls incoming(maker);
   pass.run(maker, incoming);
+  evaluations p{maker, {maker, incoming, library_.keys}, offer_, commands.size()};
   evaluated_commands result;
-  if (maker.has_steps()) result.due_work = maker.finish_entry("");
-  evaluations p{maker, {maker, incoming, library_.keys}};
+  if (maker.has_steps()) result.due_work = p.finish_entry("");
   envelope_.close();
   for (const auto command : commands) {
     if (maker.has_decided()) break;
+    --p.commands_left;
     add_replacement(p, command, result.replacements);
   }
   pass.on_evaluated(maker);
@@ -115,7 +144,7 @@ void shard_evaluator::add_replacement(evaluations& p, std::string_view command, 
   const auto& to_own = is_described ? envelope_.to_own() : unchanged;
   p.maker.set_sender(is_described ? &envelope_.to_sender() : nullptr);
   const auto add_outcome_of_request = [&](std::string result) {
-    const auto outcome = p.maker.finish_entry(std::move(result));
+    const auto outcome = p.finish_entry(std::move(result));
     p.messages.on_request_logged(outcome.size());
     into.add(outcome);
   };
@@ -125,8 +154,7 @@ void shard_evaluator::add_replacement(evaluations& p, std::string_view command, 
   if (!own) return add_outcome_of_request(p.messages.request(*entry, to_own));
   if (const auto* keyed = own->as<own_request::idempotent>())
     return add_outcome_of_request(p.messages.idempotent(own->payload, keyed->window_ms, to_own));
-  if (auto result = evaluate_own(p, *own))
-    return into.add(p.maker.finish_entry(*std::move(result)));
+  if (auto result = evaluate_own(p, *own)) return into.add(p.finish_entry(*std::move(result)));
   into.add(command);
 }
 
@@ -172,6 +200,10 @@ std::optional<std::string> shard_evaluator::evaluate_command(evaluations& p, sha
       return p.tasks.end_backoffs();
     case shard_request::fail_task:
       return p.tasks.fail(entry.payload);
+    case shard_request::abandon_run: {
+      const auto [type, key] = payload_of<std::pair<std::string, std::string>>(entry);
+      return abandon_run(p.maker, type, key);
+    }
     case shard_request::import_lines:
       return result_with(p.imports.add(payload_of<std::vector<std::string>>(entry)));
     case shard_request::freeze:

@@ -2,9 +2,11 @@
 // knows between evaluations, which is no part of the state.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "actors/entities/leader/due_work.h"
 #include "actors/entities/leader/outcome_encoder.h"
@@ -27,6 +29,14 @@ class shard_evaluator {
   log_time due() const { return due_work_.due(store_); }
 
   void on_decision() { encoder_ = nullptr; }
+  // A courier that has outlived its leadership withdraws only its own offer.
+  void on_offer(const attempt_offer& offer) {
+    if (!offer.max_running.empty() || offer.courier == offer_.courier) offer_ = offer;
+  }
+  // Another leader may have brought an entity to an equal state, and with other rows.
+  void set_leader(leader_id leader) {
+    if (std::exchange(leader_, leader) != leader) cache_.clear();
+  }
   // What it has evaluated will not be applied, so it starts again from the applied state.
   void start_over();
 
@@ -48,6 +58,10 @@ class shard_evaluator {
   open_envelope envelope_;
   due_work due_work_;
   turns turns_;
+  attempt_offer offer_;
+  leader_id leader_;
+  // Each value may have a thread.
+  entity_cache cache_{std::max<size_t>(8, 1024 / store_.program().shard_count())};
 };
 
 }  // namespace troupe::entity_detail

@@ -30,6 +30,8 @@ std::string_view privileged_name(shard_request what, uint64_t field) {
       return "retry-tasks";
     case shard_request::fail_task:
       return "fail-task";
+    case shard_request::abandon_run:
+      return "abandon";
     case shard_request::summary:
     case shard_request::review_runs:
     case shard_request::export_page:

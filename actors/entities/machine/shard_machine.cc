@@ -8,6 +8,7 @@
 #include "actors/entities/machine/batch_prefetch.h"
 #include "actors/entities/machine/shard_format.h"
 #include "actors/entities/outside/shard_queries.h"
+#include "actors/entities/outside/shard_tasks.h"
 #include "actors/entities/replica/row_tables.h"
 #include "actors/entities/replica/shard_snapshot.h"
 #include "actors/programs/actor_snapshot.h"
@@ -62,6 +63,11 @@ evaluated_commands shard_machine::evaluate_outcomes(moment now,
   auto result = evaluator_.evaluate(now, members, commands);
   check_disk();
   return result;
+}
+
+void shard_machine::set_leader(leader_id leader, bool follows_outage) {
+  library_machine::set_leader(leader, follows_outage);
+  evaluator_.set_leader(leader);
 }
 
 // A frozen shard serves no write, so its clock stands still and needs no batches.
@@ -129,6 +135,12 @@ void shard_machine::query(std::string_view question, frames& results) {
   check_disk();
 }
 
+bool shard_machine::has_no_news(std::string_view question, std::string_view result) const {
+  static const auto no_topics = result_with(std::optional(std::vector<change_topic>()));
+  const auto own = result == no_topics ? own_entry_in(question) : std::nullopt;
+  return own && shard_request_in(*own) == shard_request::changed_topics;
+}
+
 void shard_machine::set_clock(log_time now) {
   library_machine::set_clock(now);
   clock_ = now;
@@ -140,6 +152,11 @@ std::string shard_machine::answer_own(const own_entry& entry) {
   if (!store_.has_outcomes() && needs_outcomes(entry))
     return error_result(
         make_error(raft_errc::not_ready, "the shard has not agreed on its types yet"));
+  if (shard_request_in(entry) == shard_request::due_tasks) {
+    const auto asked = payload_of<wanted_tasks>(entry);
+    evaluator_.on_offer(asked.offer);
+    return due_tasks(store_, asked);
+  }
   if (entry.is<own_request::other, own_request::failures, own_request::held_work>())
     return answer_query(store_, entry);
   if (!entry.is<own_request::requirements>()) return library_machine::answer_own(entry);

@@ -22,6 +22,8 @@ class shard_machine : public library_machine {
   evaluated_commands evaluate_outcomes(moment now, const command_format::readers& members,
                                        frames_view commands) override;
   log_time due() const override;
+  void set_leader(leader_id leader, bool follows_outage) override;
+  bool has_no_news(std::string_view question, std::string_view result) const override;
   void set_time(log_time now) override;
   void set_clock(log_time now) override;
   void begin_new_cluster(log_index last) override;

@@ -50,8 +50,6 @@ std::string answer_query(const shard_store& store, const own_entry& query) {
       const auto [type, key] = payload_of<std::pair<std::string, std::string>>(query);
       return result_or_error(report_entity(store, type, key));
     }
-    case shard_request::due_tasks:
-      return due_tasks(store, payload_of<wanted_tasks>(query));
     case shard_request::tasks:
       return list_tasks(store);
     case shard_request::changes:

@@ -109,6 +109,10 @@ struct migration_step {
 struct task_progress {
   // Two times that never come. The first waits for an operator, and the second for its response.
   static constexpr uint64_t parked = timer_delay::longest_ms, cancelled = parked + 1;
+  // The `error` of a workflow's task that is cancelled as soon as its attempt has ended.
+  static constexpr char stopping[] = "it is cancelled, and its attempt is told to stop";
+
+  bool is_stopping() const { return error == stopping; }
 
   uint64_t failed_attempts = 0;
   uint64_t due = 0;        // the log time of its next attempt
@@ -122,8 +126,11 @@ struct task_step {
   friend auto inspect(auto& f, task_step& s) { return f(s.agenda_id, s.next); }
 };
 
-// Each leadership has one courier, which numbers its attempts.
+// Each leadership has one courier, which numbers its attempts from 1.
 struct attempt_id {
+  // For those that the leader begins itself, by the courier's attempt_offer.
+  static attempt_id by_offer_of(uint64_t courier) { return {courier, 0}; }
+
   uint64_t courier = 0, number = 0;
 
   bool operator==(const attempt_id&) const = default;

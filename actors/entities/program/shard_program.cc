@@ -56,6 +56,7 @@ void shard_program::add_row_type(type_hash row, const described_type& row_of, en
   builder_.add_sent(row_of);
   auto& owner = types_.at(type.owner);
   type.versions = owner.versions;
+  type.is_workflow = owner.is_workflow;
   type.schema = row_of.describe().schema;
   type.parsed = codec::schema::parse(type.schema).value().of_last_field();
   const auto id = owner.rows[row] = id_of_name(type.name);

@@ -56,7 +56,7 @@ struct entity_type {
 
   std::string schema = {};
   parsed_schema parsed = {};
-  bool is_workflow = false;
+  bool is_workflow = false;                 // or a row of one. These keep bounds of their own
   bool has_variable_initial_state = false;  // so a write that leaves it is stored too
   std::optional<public_collection> collection = {};
   std::map<type_hash, type_hash> rows = {};  // from the id of each struct to that of its row_of

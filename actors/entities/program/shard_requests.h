@@ -30,6 +30,7 @@ enum class shard_request : uint8_t {
   freeze = 36,          // thaws if the request's field is 0
   task_attempts = 38,   // with attempt_changes; returns an attempt_receipt
   refuse_calls = 41,    // with calls_to_refuse; returns refused_calls
+  abandon_run = 42,     // with the name of a workflow and a key; returns 1
 
   // -- queries --
   entity = 24,           // with the name of a type and a key, for the entity as JSON
@@ -59,7 +60,7 @@ inline bool is_shard_command(const own_entry& entry) {
   const auto what = shard_request_in(entry);
   return what == outcomes || what == retry_failures || what == drop_failure ||
          what == task_results || what == retry_tasks || what == fail_task || what == import_lines ||
-         what == freeze || what == task_attempts || what == refuse_calls;
+         what == freeze || what == task_attempts || what == refuse_calls || what == abandon_run;
 }
 // A malformed payload asks for nothing.
 template <class T>
@@ -90,12 +91,25 @@ struct refused_calls {
 
 // -- tasks --
 
-// Types are those of the wrappers.
+// In this struct and the next, types are those of the wrappers. A courier offers its leader to
+// begin the first attempts of those tasks that are among the `max_running` oldest due ones of their
+// type.
+struct attempt_offer {
+  uint64_t courier = 0;  // as in attempt_id
+  std::map<type_hash, uint64_t> max_running = {};
+  friend auto inspect(auto& f, attempt_offer& o) { return f(o.courier, o.max_running); }
+};
+
 struct wanted_tasks {
   std::map<type_hash, uint64_t> wanted;  // at most so many of each type
   std::set<uint64_t> running = {};       // by their ids in the agenda
   std::set<type_hash> failing = {};      // of which the courier wants to know whether any is due
-  friend auto inspect(auto& f, wanted_tasks& p) { return f(p.wanted, p.running, p.failing); }
+  std::set<uint64_t> stopping = {};      // stopping tasks that the courier has seen to
+  attempt_offer offer = {};
+  uint64_t last_begun = 0;  // the newest task that the courier has got with its first attempt
+  friend auto inspect(auto& f, wanted_tasks& p) {
+    return f(p.wanted, p.running, p.failing, p.stopping, p.offer, p.last_begun);
+  }
 };
 
 // For operators: the timers and responses of a shard whose handlers keep failing, or the calls that
@@ -121,16 +135,21 @@ struct due_task {
   std::string entry;
   uint64_t doubts = 0;  // as in attempt_record
   friend auto inspect(auto& f, due_task& t) {
-    bool is_logged = true;  // release 0.7.0 reads this
-    return f(t.agenda_id, t.failed_attempts, t.entry, t.doubts, is_logged);
+    return f(t.agenda_id, t.failed_attempts, t.entry, t.doubts);
   }
 };
 
 struct task_batch {
   std::vector<due_task> due = {};
-  std::set<type_hash> idle = {};  // those of wanted_tasks::failing of which none is due
-  std::set<uint64_t> gone = {};   // those of wanted_tasks::running that need no attempt any more
-  friend auto inspect(auto& f, task_batch& b) { return f(b.due, b.idle, b.gone); }
+  std::set<type_hash> idle = {};     // those of wanted_tasks::failing of which none is due
+  std::set<uint64_t> gone = {};      // those of wanted_tasks::running that need no attempt any more
+  std::set<uint64_t> stopping = {};  // further ones of those, whose attempt is to stop
+  std::vector<due_task> begun = {};  // by the attempt_offer, in the order of their ids
+  // Stopping tasks whose attempt the courier lacks. A claim finds out whether it is lost.
+  std::vector<due_task> orphans = {};
+  friend auto inspect(auto& f, task_batch& b) {
+    return f(b.due, b.idle, b.gone, b.stopping, b.begun, b.orphans);
+  }
 };
 
 // How one attempt has ended.

@@ -78,7 +78,7 @@ caf::error check_state(const entity_type& type, std::string_view state) {
     return make_error(raft_errc::invalid,
                       absl::StrCat(type.is_row() ? "the row" : "the state of the entity",
                                    " could not be loaded again"));
-  if (state.size() <= entity_limits::state_bytes) return {};
+  if (state.size() <= entity_limits::state_bytes || type.is_workflow) return {};
   const auto size = size_of_value(state, type.parsed);
   if (size <= entity_limits::state_bytes) return {};
   return make_error(
@@ -123,9 +123,13 @@ std::optional<handled_message> run_handler(const shard_draft& shard, const effec
   auto h = without_effect(m);
   const auto began = std::chrono::steady_clock::now();
   if (!run_guarded(shard, limits, m, handler, h)) return std::nullopt;
+  // The read of a run answers with an error whenever it has no result, as while a caller waits.
+  const bool is_handler_error =
+      h.has_failed_by(cause::handler) &&
+      !(m.is(entity_message::kind::read) && shard.program().at(m.to.type).is_workflow);
   shard.store().metrics().count_handler(m.entry.id, m.to.type,
                                         std::chrono::steady_clock::now() - began,
-                                        h.has_failed_by(cause::handler) || h.is_refused());
+                                        is_handler_error || h.is_refused());
   return h;
 }
 
@@ -216,15 +220,14 @@ uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_
   // A large call counts as several, so that a bound on their number also bounds their memory.
   held_calls_ += 1 + size / bytes_per_call;
   refuse(check_callee(to));
-  if (size > entity_limits::call_bytes || entry.size() > call_table::max_entry_bytes)
-    refuse(make_error(raft_errc::too_large,
-                      absl::StrCat("a call has at most ", entity_limits::call_bytes, " bytes")));
+  refuse(check_size_of_call(to, size, entry.size()));
   if (held_calls_ > max_waiting_calls)
     refuse(make_error(raft_errc::too_large,
                       absl::StrCat("a write makes at most ", max_waiting_calls, " calls")));
   // A client or a timer can try again later. An entity whose call we handle has acted on it
   // already, so refusing this write would lose what it sent.
-  if (!refusal_ && !message_.is_from_entity() && limits_.is_full(queue, self()))
+  if (!refusal_ && !message_.is_from_entity() && !made_.is_accepted_work &&
+      limits_.is_full(queue, self()))
     refuse(make_error(raft_errc::busy, "too many calls wait for " + target_of(queue)),
            shard_.has_stalled(queue) ? cause::stalled_queue : cause::full_queue);
   return hold({.queue = queue, .entry = std::move(entry)}, is_readable);
@@ -258,6 +261,20 @@ caf::error entity_write::check_callee(const entity_id& to) const {
   if (auto why = check_key(to.key)) return why;
   if (shard_.program().find(to.type) != nullptr) return {};
   return make_error(raft_errc::invalid, "it calls a type that is none of the host's entities");
+}
+
+// A workflow checks the values that it sends and gets, and names them in its errors.
+caf::error entity_write::check_size_of_call(const entity_id& to, size_t counted,
+                                            size_t bytes) const {
+  const auto is_run = [this](const entity_id& end) {
+    const auto* type = program().find(end.type);
+    return type != nullptr && type->is_workflow;
+  };
+  if (counted <= entity_limits::call_bytes && bytes <= call_table::max_entry_bytes) return {};
+  constexpr size_t of_runs = 4 << 20;
+  const auto limit = is_run(self()) || is_run(to) ? of_runs : entity_limits::call_bytes;
+  if (counted <= limit && bytes <= call_table::max_entry_bytes) return {};
+  return make_error(raft_errc::too_large, absl::StrCat("a call has at most ", limit, " bytes"));
 }
 
 uint64_t entity_write::hold(entity_effect effect, bool is_readable) {
@@ -331,7 +348,8 @@ void entity_write::finish(std::string state) {
                                 std::ranges::none_of(outcome.effects, &entity_effect::is_timer);
   if (needs_no_storage && !type.has_variable_initial_state) return;
   outcome.state = {state_change::kind::whole, std::move(state)};
-  made_.fail(cause::limit, check_state(type, outcome.state.bytes));
+  // A workflow has checked each value that it stores.
+  if (!type.is_workflow) made_.fail(cause::limit, check_state(type, outcome.state.bytes));
 }
 
 // Only the calls and tasks remain. The timers have taken ids, so they are added and cancelled.

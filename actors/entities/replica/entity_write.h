@@ -63,6 +63,7 @@ struct handled_message {
   row_changes rows = {};
   uint64_t window_ms = 0;              // as in outcome_maker::open_window
   bool has_discarded_changes = false;  // of an entity that was erased
+  bool is_accepted_work = false;       // as in entity_write::set_accepted_work
   caf::error notice = {};  // of a response that has succeeded, and still needs an operator
 };
 
@@ -117,6 +118,7 @@ class entity_write {
 
   // Nothing if the key is not stored.
   const std::optional<std::string>& state() const { return state_; }
+  const addressed_message& message() const { return message_; }
   const entity_id& self() const { return message_.to; }
   const std::string& sender() const { return message_.from.key; }
   type_hash sender_type() const { return message_.from.type; }
@@ -150,6 +152,9 @@ class entity_write {
   size_t cancel_tasks();
   void erase() { erases_ = true; }
   void open_window(uint64_t ms) { made_.window_ms = ms; }
+  // The write goes on with work that the shard has accepted. Only the end of that work frees its
+  // space, so the limits that keep new work out spare it.
+  void set_accepted_work(bool is_accepted) { made_.is_accepted_work = is_accepted; }
 
   // -- after the handler --
 
@@ -161,6 +166,7 @@ class entity_write {
  private:
   void finish_for_earlier_entity(const std::string& state);
   caf::error check_callee(const entity_id& to) const;
+  caf::error check_size_of_call(const entity_id& to, size_t counted, size_t bytes) const;
   bool cancel_timer(uint64_t id);
   std::map<uint64_t, uint64_t> pending_tasks(uint64_t first, uint64_t last) const;
   uint64_t hold(entity_effect effect, bool is_readable);

@@ -55,7 +55,7 @@ void row_write::refuse_unloadable(std::string_view why) {
 
 void row_write::count_read(size_t bytes) {
   read_bytes_ += row_access_bytes + bytes;
-  if (read_bytes_ > entity_limits::read_row_bytes)
+  if (read_bytes_ > entity_limits::read_row_bytes && !shard_.program().at(owner_.type).is_workflow)
     refuse(make_error(
         raft_errc::too_large,
         absl::StrCat("a handler reads at most ", entity_limits::read_row_bytes, " bytes of rows")));
@@ -156,7 +156,8 @@ void row_write::put(type_hash type, std::string_view key, std::string row) {
     refuse(make_error(raft_errc::too_large,
                       absl::StrCat("the key of a row has at most ", entity_limits::row_key_bytes,
                                    " bytes, not ", key.size())));
-  if (auto why = check_state(shard_.program().at(type), row)) refuse(std::move(why));
+  if (const auto& described = shard_.program().at(type); !described.is_workflow)
+    if (auto why = check_state(described, row)) refuse(std::move(why));
   const auto at = ordered(type, key);
   const auto set = set_of(type).value_or(row_set{shard_.next_generation(type), 0, at, at});
   entity_id record{type, set.prefix(owner_.key) + at};

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "actors/entities/replica/entity_cache.h"
 #include "actors/entities/replica/shard_store.h"
 #include "actors/entities/replica/task_draft.h"
 #include "actors/machine.h"
@@ -18,12 +19,14 @@ class shard_draft final : public effect_limits {
   // After so long without an answer a target counts as down, and writers no longer wait for it.
   static constexpr uint64_t stall_ms = 10'000;
 
-  // `store` must outlive the draft, and not change meanwhile.
-  shard_draft(const shard_store& store, machine::moment at)
-      : store_(store), at_{std::max(at.time, store.asked().now()), at.offset} {}
+  // `store` and `cache` must outlive the draft, and the store not change meanwhile.
+  shard_draft(const shard_store& store, machine::moment at, entity_cache* cache = nullptr)
+      : store_(store), at_{std::max(at.time, store.asked().now()), at.offset}, cache_(cache) {}
 
   const shard_store& store() const { return store_; }
   const shard_program& program() const { return store_.program(); }
+  // Null unless a leader evaluates.
+  entity_cache* cache() const { return cache_; }
   log_time now() const { return at_.time; }
   std::chrono::milliseconds calendar_time() const {
     return std::chrono::milliseconds(now().value) - at_.offset;
@@ -74,6 +77,7 @@ class shard_draft final : public effect_limits {
 
   const shard_store& store_;
   const machine::moment at_;
+  entity_cache* const cache_;
   uint64_t last_id_ = store_.asked().last_id();
   std::map<entity_id, changed_entity> changed_;
   std::map<type_hash, uint64_t> changed_sets_;  // by the type of row: how often a set was put

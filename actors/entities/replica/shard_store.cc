@@ -186,10 +186,14 @@ void shard_store::review_erasure(const entity_id& key) {
 
 void shard_store::change_state(const entity_id& entity, const state_change& change) {
   if (change.how == state_change::kind::none) return;
-  auto& table = content_.table_for(entity.type, program_.at(entity.type).schema);
-  recent_changes_.add(context_.at, topic_of_key(entity.key));
-  if (table.changes().has_begun()) recent_changes_.add(context_.at, entity.type);
+  const auto& type = program_.at(entity.type);
+  auto& table = content_.table_for(entity.type, type.schema);
+  const auto runs_before = table.runs();
   change_record(table, entity.key, change);
+  // All that can be read of a run is its result, which changes only with its phase.
+  if (!type.is_workflow || table.runs() != runs_before)
+    recent_changes_.add(context_.at, topic_of_key(entity.key));
+  if (table.changes().has_begun()) recent_changes_.add(context_.at, entity.type);
 }
 
 void shard_store::change_record(entity_table& table, const std::string& key,

@@ -98,6 +98,7 @@ class shard_store {
   // False before the first decision, and in the part of an old log that has requests.
   bool has_outcomes() const { return cluster_ >= cluster_version::outcomes; }
   bool has_notifications() const { return cluster_ >= cluster_version::call_outcomes; }
+  bool has_large_runs() const { return cluster_ >= cluster_version::large_runs; }
   const change_ring& recent_changes() const { return recent_changes_; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.

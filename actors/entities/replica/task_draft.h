@@ -20,6 +20,9 @@ class task_draft {
   const task_progress* progress_of(uint64_t agenda_id) const;
   // Whether it has had no response, and is not cancelled.
   bool is_pending(uint64_t agenda_id) const;
+  bool is_stopping(uint64_t agenda_id) const {
+    return is_pending(agenda_id) && progress_of(agenda_id)->is_stopping();
+  }
   attempt_record record_of(uint64_t agenda_id) const;
   // The agenda ids of this owner's pending tasks, by their task_table::task::id in that range.
   std::map<uint64_t, uint64_t> pending_of(const entity_id& owner, uint64_t first,

@@ -14,13 +14,27 @@ void attempt_queue::offer(attempt_ptr a) {
 
 // A turn takes a commit. So a quick worker gets as many ahead as it has lately got through, and a
 // slow one none: what has had no turn can still be cancelled in time, or go to another host.
-attempt_ptr attempt_queue::give_turn(size_t free, size_t busy, admitted which, instant now) {
+size_t attempt_queue::turns_ahead(size_t busy, instant now) {
   constexpr std::chrono::milliseconds lately(50);
   while (!recent_begins_.empty() && recent_begins_.front() + lately < now)
     recent_begins_.pop_front();
-  const auto ahead = recent_begins_.size() - std::min(recent_begins_.size(), busy);
+  return recent_begins_.size() - std::min(recent_begins_.size(), busy);
+}
+
+// To return such an attempt costs two commits, so it may wait for longer than one with a turn.
+bool attempt_queue::add_logged(attempt_ptr a, size_t free, size_t busy, admitted which,
+                               instant now) {
+  if (which == admitted::none || which == admitted::one_alone ||
+      claimed_.size() + ready_.size() >= free + 4 * turns_ahead(busy, now))
+    return false;
+  ready_.push_back(std::move(a));
+  return true;
+}
+
+attempt_ptr attempt_queue::give_turn(size_t free, size_t busy, admitted which, instant now) {
   const bool takes_suspect = which == admitted::ordinary_or_suspect && !suspects_.empty();
   auto& from = which == admitted::one_alone ? alone_ : takes_suspect ? suspects_ : offered_;
+  const auto ahead = turns_ahead(busy, now);
   if (which == admitted::none || from.empty() || claimed_.size() + ready_.size() >= free + ahead)
     return nullptr;
   if (from.front()->is_suspect()) last_suspect_ = from.front();
@@ -61,6 +75,13 @@ std::optional<attempt_queue::run> attempt_queue::withdraw(const attempt_ptr& a) 
   if (at == running_.end()) return std::nullopt;
   const auto number = at->first;
   return overdue_[number] = take_running(at);
+}
+
+attempt_ptr attempt_queue::take_stopped() {
+  if (ready_.empty() || !ready_.front()->should_stop) return nullptr;
+  auto a = std::move(ready_.front());
+  ready_.pop_front();
+  return a;
 }
 
 attempt_queue::runs::value_type& attempt_queue::begin(instant now) {

@@ -35,6 +35,9 @@ class attempt_queue {
   // The attempt whose courier is to log it, or null. The worker could begin `free` attempts at
   // once, and is occupied by `busy` ones.
   attempt_ptr give_turn(size_t free, size_t busy, admitted which, instant now);
+  // An attempt that the log has already is ready at once, if the worker has room for it. Returns
+  // whether it is.
+  bool add_logged(attempt_ptr a, size_t free, size_t busy, admitted which, instant now);
   // Does nothing unless it is claimed.
   void make_ready(const attempt_ptr& a);
   bool has_ready() const { return !ready_.empty(); }
@@ -52,6 +55,8 @@ class attempt_queue {
 
   // -- at the worker --
 
+  // The next ready attempt, if it is to stop before it has begun.
+  attempt_ptr take_stopped();
   // There must be a ready attempt.
   runs::value_type& begin(instant now);
   // Returns the run if its time was not over. If `may_queue`, the later runs may have waited for
@@ -69,6 +74,7 @@ class attempt_queue {
   instant last_begin() const { return last_begin_; }
 
  private:
+  size_t turns_ahead(size_t busy, instant now);
   run take_running(runs::iterator at);
 
   std::deque<attempt_ptr> offered_, suspects_, alone_, claimed_, ready_;

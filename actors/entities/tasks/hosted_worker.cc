@@ -68,13 +68,16 @@ void hosted_worker::replace(std::shared_ptr<const task_worker> worker) {
 
 // -- before an attempt ----------------------------------------------------------------------------
 
-void hosted_worker::on_order(const attempt_order& m) {
+void hosted_worker::on_order(const attempt_order& m, attempt_queue::admitted which) {
   if (m.what == attempt_order::kind::offer)
     queue_.offer(m.attempt);
-  else if (m.what == attempt_order::kind::begin)
-    queue_.make_ready(m.attempt);
-  else
+  else if (m.what == attempt_order::kind::withdraw)
     give_up(queue_.withdraw(m.attempt));
+  else if (!m.attempt->is_begun_by_leader())
+    queue_.make_ready(m.attempt);
+  else if (const auto free = free_slots();
+           !queue_.add_logged(m.attempt, free, slots() - free, which, now()))
+    tell_courier(runner_.self, {event_kind::not_begun, m.attempt});
 }
 
 bool hosted_worker::give_turn(attempt_queue::admitted which) {
@@ -91,6 +94,10 @@ void hosted_worker::return_waiting() {
 
 void hosted_worker::begin_ready() {
   while (queue_.has_ready() && free_slots() != 0) {
+    if (const auto stopped = queue_.take_stopped()) {
+      tell_courier(runner_.self, {event_kind::not_begun, stopped});
+      continue;
+    }
     auto& [number, run] = queue_.begin(now());
     if (is_function())
       call_function(number, run.attempt);

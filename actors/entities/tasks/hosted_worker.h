@@ -41,7 +41,7 @@ class hosted_worker {
   std::optional<instant> next_look() const;
 
   void replace(std::shared_ptr<const task_worker> worker);
-  void on_order(const attempt_order& m);
+  void on_order(const attempt_order& m, attempt_queue::admitted which);
   void on_result(worker_result m);
   void on_actor_exit(const caf::down_msg& m);
 

@@ -15,6 +15,28 @@ std::set<uint64_t> open_attempts::tasks() const {
   return all;
 }
 
+std::set<uint64_t> open_attempts::stopping() const {
+  std::set<uint64_t> found;
+  for (const auto& [task, open] : open_)
+    if (open.is_stopping) found.insert(found.end(), task);
+  for (const auto& [task, change] : changes_)
+    if (!contains(task)) found.insert(task);
+  return found;
+}
+
+std::map<type_hash, size_t> open_attempts::count_live() const {
+  std::map<type_hash, size_t> counts;
+  for (const auto& [task, open] : open_)
+    if (open.state != phase::ended) ++counts[open.attempt->wrapper];
+  return counts;
+}
+
+bool open_attempts::awaits_turn(type_hash wrapper) const {
+  return std::ranges::any_of(open_, [wrapper](const auto& o) {
+    return o.second.state == phase::offered && o.second.attempt->wrapper == wrapper;
+  });
+}
+
 bool open_attempts::has_running() const {
   return std::ranges::any_of(open_, [](const auto& o) { return o.second.state == phase::running; });
 }
@@ -33,11 +55,33 @@ open_attempts::open_attempt* open_attempts::find_live(const attempt_ptr& a) {
 
 // -- the runner -----------------------------------------------------------------------------------
 
-void open_attempts::offer(attempt_ptr a) {
+void open_attempts::add(const attempt_ptr& a, phase state) {
   TROUPE_CHECK(!contains(a->agenda_id), "a task has one open attempt");
   ++counts_[a->wrapper];
-  open_[a->agenda_id] = {a};
-  to_runner_({attempt_order::kind::offer, std::move(a)});
+  open_[a->agenda_id] = {a, state};
+}
+
+void open_attempts::offer(attempt_ptr a) {
+  const bool is_logged = a->is_begun_by_leader();
+  add(a, is_logged ? phase::running : phase::offered);
+  to_runner_({is_logged ? attempt_order::kind::begin : attempt_order::kind::offer, std::move(a)});
+}
+
+void open_attempts::decline(const attempt_ptr& a) {
+  add(a, phase::ended);
+  note(*a, change_kind::not_begun);
+}
+
+void open_attempts::stop(uint64_t task) {
+  const auto found = open_.find(task);
+  if (found == open_.end()) return;
+  found->second.is_stopping = true;
+  found->second.attempt->should_stop = true;
+}
+
+void open_attempts::claim_orphan(const due_task& task, attempt_id id) {
+  if (!contains(task.agenda_id))
+    changes_.try_emplace(task.agenda_id, task.agenda_id, task.failed_attempts, id);
 }
 
 void open_attempts::on_event(const attempt_event& e) {
@@ -124,7 +168,7 @@ void open_attempts::on_logged(const attempt_change& change, bool is_refused) {
   if (!changes_.contains(task) || changes_.at(task) != change) return;
   changes_.erase(task);
   if (!contains(task)) return;
-  auto& [a, state] = open_.at(task);
+  auto& [a, state, is_stopping] = open_.at(task);
   const bool is_end = change.what != change_kind::begins && change.what != change_kind::goes_on;
   const bool is_live = state != phase::ended && a->id == change.attempt;
   if (is_end ? state == phase::ended : is_live && is_refused) return close(task);

@@ -3,6 +3,8 @@
 //   offered ──its turn──► claiming ──the log has it──► running ──► ended ──the log has that──►
 //   closed
 //
+// An attempt that the leader has begun by itself is `running` from the start.
+//
 // A task has one open attempt at most, which bounds all queues here.
 #pragma once
 
@@ -25,10 +27,15 @@ class open_attempts {
 
   // Tasks go by their ids in the agenda.
   std::set<uint64_t> tasks() const;
+  // With those that have only a change to log.
+  std::set<uint64_t> stopping() const;
   bool contains(uint64_t task) const { return open_.contains(task); }
   size_t count(type_hash wrapper) const {
     return counts_.contains(wrapper) ? counts_.at(wrapper) : 0;
   }
+  // Those that have not ended, by their wrappers.
+  std::map<type_hash, size_t> count_live() const;
+  bool awaits_turn(type_hash wrapper) const;
   bool has_running() const;
   // Nothing is open, or left to log.
   bool is_settled() const { return open_.empty() && changes_.empty() && reports_.empty(); }
@@ -36,6 +43,12 @@ class open_attempts {
   bool awaits_late_result();
 
   void offer(attempt_ptr a);
+  // For an attempt that the leader has begun, and that is not to run here.
+  void decline(const attempt_ptr& a);
+  // Its attempt is to end soon, and stays open until then.
+  void stop(uint64_t task);
+  // Claims a stopping task without a worker, which the shard always refuses.
+  void claim_orphan(const due_task& task, attempt_id id);
   // For an event without a result.
   void on_event(const attempt_event& e);
   // For the others. Returns false if the attempt is no longer of interest.
@@ -62,10 +75,12 @@ class open_attempts {
   struct open_attempt {
     attempt_ptr attempt;
     phase state = phase::offered;
+    bool is_stopping = false;
   };
 
   // Null unless it is open, and has not ended.
   open_attempt* find_live(const attempt_ptr& a);
+  void add(const attempt_ptr& a, phase state);
   void withdraw(uint64_t task);
   void take_back(open_attempt& open);
   void take_back_all(phase state);

@@ -31,7 +31,7 @@ uint64_t backoff_ms(const task_options& o, uint64_t earlier_failures, const std:
   return ms - codec::hash_of(id) % (ms / 4 + 1);
 }
 
-class task_courier final : public courier {
+class task_courier : public courier {
  public:
   task_courier(caf::actor_config& config, raft node, leader_id leadership, caf::actor runner,
                const shard_program* program, std::shared_ptr<entity_metrics> metrics)
@@ -50,12 +50,13 @@ class task_courier final : public courier {
     result_types_ = codec::encode(results);
   }
 
-  const char* name() const override { return "task_courier"; }
+  // The name is that of its standing query too, which must not replace that of a later courier.
+  const char* name() const override { return is_retired() ? "old_task_courier" : "task_courier"; }
 
   caf::behavior make_behavior() override {
     start();
     send(runner_, add_courier{address()});
-    return {[this](const wake&) { ask_for_work(); }, [this](const tick& t) { on_tick(t); },
+    return {[this](const wake&) { on_wake(); }, [this](const tick& t) { on_tick(t); },
             [this](worker_news& m) { on_news(std::move(m)); },
             [this](attempt_event& m) { on_event(std::move(m)); },
             [this](const drain_tasks& m) { retire(m.token); }};
@@ -72,6 +73,12 @@ class task_courier final : public courier {
  private:
   std::string describe(const std::string& to) const override {
     return to == results_of_tasks || to == attempts_of_tasks ? to : "the tasks " + to;
+  }
+
+  // Results come in bursts, so they wait for the messages that are in the mailbox.
+  void on_wake() {
+    send_reports();
+    ask_for_work();
   }
 
   // -- the workers --
@@ -114,56 +121,97 @@ class task_courier final : public courier {
 
   // -- due tasks --
 
-  // It asks for one task of a type without a worker, to learn whether any waits.
+  // After the leadership it still learns of the attempts that the last entries have begun.
   std::optional<wanted_work> wanted() const override {
-    if (!workers_ || is_retired()) return std::nullopt;
-    wanted_tasks asked;
-    const auto failing = loop_.failing();
-    for (const auto type : task_types_) {
-      const auto count = attempts_.count(type);
-      const auto& name = shard_.name_of(type);
-      const size_t bound =
-          problem_of_worker(type).empty() ? options_of(type).max_running : count + 1;
-      asked.wanted[type] = loop_.is_busy(name) ? 0 : bound - std::min(bound, count);
-      if (failing.contains(name)) asked.failing.insert(type);
-    }
-    asked.running = attempts_.tasks();
+    if (!workers_ || (is_retired() && clock().now() >= last_query_)) return std::nullopt;
+    wanted_tasks asked{.running = attempts_.tasks(),
+                       .stopping = attempts_.stopping(),
+                       .offer = {last_attempt_.courier},
+                       .last_begun = last_begun_};
+    if (!is_retired()) ask_for_tasks(asked);
     return wanted_work{
         bytes_of({for_shard(shard_request::due_tasks), codec::encode(asked)}),
         is_frozen_ ? error_result(make_error(raft_errc::not_ready)) : result_with(task_batch())};
   }
 
+  // It asks for one task of a type without a worker, to learn whether any waits.
+  void ask_for_tasks(wanted_tasks& asked) const {
+    const auto failing = loop_.failing();
+    for (const auto type : task_types_) {
+      const auto count = attempts_.count(type);
+      const auto& name = shard_.name_of(type);
+      const bool has_worker = problem_of_worker(type).empty();
+      const size_t bound = has_worker ? options_of(type).max_running : count + 1;
+      asked.wanted[type] = loop_.is_busy(name) ? 0 : bound - std::min(bound, count);
+      if (failing.contains(name)) asked.failing.insert(type);
+      if (has_worker && failing.empty() && !is_full(type)) asked.offer.max_running[type] = bound;
+    }
+  }
+
   // A frozen shard answers `not_ready`.
   bool deliver(std::string_view result) override {
-    if (is_retired()) return true;
     const auto found = value_in_result<task_batch>(result);
-    is_frozen_ = !found && error_in(result) == raft_errc::not_ready;
+    if (!is_retired()) is_frozen_ = !found && error_in(result) == raft_errc::not_ready;
     if (!found) return is_frozen_;
     for (const auto type : found->idle) loop_.on_idle(shard_.name_of(type));
     for (const auto agenda_id : found->gone) attempts_.close(agenda_id);
+    for (const auto agenda_id : found->stopping) attempts_.stop(agenda_id);
+    take_begun(found->begun);
+    if (is_retired()) return true;
+    for (const auto& task : found->orphans) attempts_.claim_orphan(task, next_attempt_id());
     for (const auto& task : found->due) {
-      const auto m = shard_.address(task.entry);
-      TROUPE_CHECK(m, "a shard has only tasks that its program can address");
-      if (const auto problem = problem_of_worker(m->entry.id); problem.empty())
-        offer(task, *m);
-      else
-        on_no_worker(m->entry.id, problem);
+      const auto type = type_of_entry(task.entry);
+      if (const auto problem = problem_of_worker(type); !problem.empty())
+        on_no_worker(type, problem);
+      else if (has_room_for(task))
+        attempts_.offer(attempt_of(task, next_attempt_id()));
     }
     return true;
   }
 
   // An older query does not know the attempts that were offered since.
-  void offer(const due_task& task, const addressed_message& m) {
-    if (attempts_.count(m.entry.id) >= options_of(m.entry.id).max_running ||
-        attempts_.contains(task.agenda_id))
-      return;
-    ++last_attempt_.number;
-    attempts_.offer(attempt_ptr(new task_attempt{
-        address(), last_attempt_, task.agenda_id, task.failed_attempts, task.doubts, m.type->task,
-        m.entry.id, m.to.type, m.from.key, std::string(m.wrapped())}));
+  bool has_room_for(const due_task& task) const {
+    const auto type = type_of_entry(task.entry);
+    return attempts_.count(type) < options_of(type).max_running &&
+           !attempts_.contains(task.agenda_id);
+  }
+
+  attempt_id next_attempt_id() { return {last_attempt_.courier, ++last_attempt_.number}; }
+
+  attempt_ptr attempt_of(const due_task& task, attempt_id id) const {
+    const auto m = shard_.address(task.entry);
+    TROUPE_CHECK(m, "a shard has only tasks that its program can address");
+    return attempt_ptr(new task_attempt{address(), id, task.agenda_id, task.failed_attempts,
+                                        task.doubts, m->type->task, m->entry.id, m->to.type,
+                                        m->from.key, std::string(m->wrapped())});
+  }
+
+  // The leader does not know the attempts that wait for their turn.
+  void take_begun(const std::vector<due_task>& begun) {
+    auto live = attempts_.count_live();
+    for (const auto& task : begun) {
+      if (task.agenda_id <= last_begun_) continue;
+      last_begun_ = task.agenda_id;
+      if (attempts_.contains(task.agenda_id)) continue;
+      const auto a = attempt_of(task, attempt_id::by_offer_of(last_attempt_.courier));
+      if (is_retired() || !problem_of_worker(a->wrapper).empty() ||
+          ++live[a->wrapper] > options_of(a->wrapper).max_running)
+        attempts_.decline(a);
+      else
+        attempts_.offer(a);
+    }
+  }
+
+  // An attempt that is logged in vain costs two more commits.
+  bool is_full(type_hash type) const {
+    return attempts_.awaits_turn(type) ||
+           (full_until_.contains(type) && clock().now() < full_until_.at(type));
   }
 
   void on_event(attempt_event e) {
+    constexpr std::chrono::milliseconds time_without_offer(250);
+    if (e.what == attempt_event::kind::not_begun && e.attempt->is_begun_by_leader())
+      full_until_[e.attempt->wrapper] = clock().now() + time_without_offer;
     if (e.result.empty())
       attempts_.on_event(e);
     else
@@ -175,7 +223,9 @@ class task_courier final : public courier {
     const auto& a = *e.attempt;
     const auto& o = options_of(a.wrapper);
     const bool is_value = e.result.starts_with(value_follows);
-    if (e.result.size() > entity_limits::task_bytes)
+    // A run checks its answers itself, and names their sizes.
+    if (e.result.size() >
+        (shard_.at(a.owner).is_workflow ? call_table::max_entry_bytes : entity_limits::task_bytes))
       e.result = is_value ? "" : error_result(make_error(raft_errc::too_large));
     task_report report{a.agenda_id, a.failed_attempts, std::move(e.result),
                        backoff_ms(o, a.failed_attempts, a.task_id),
@@ -190,7 +240,6 @@ class task_courier final : public courier {
   void resume_deliveries() override {
     if (is_retired() && !linger()) return quit();
     send_changes();
-    send_reports();
   }
 
   void send_changes() {
@@ -264,6 +313,7 @@ class task_courier final : public courier {
     tokens_.push_back(std::move(token));
     if (!is_retired()) {
       next_renewal_ = last_work_ = clock().now();
+      last_query_ = clock().now() + std::chrono::seconds(1);
       is_frozen_ = false;
       attempts_.take_back_unbegun();
       find_servers();
@@ -293,7 +343,7 @@ class task_courier final : public courier {
     if (attempts_.is_settled() || attempts_.has_running()) last_work_ = now;
     if (attempts_.is_settled()) {
       tokens_.clear();
-      if (!attempts_.awaits_late_result()) return false;
+      if (!attempts_.awaits_late_result() && now >= last_query_) return false;
     }
     if (now >= *next_renewal_) {
       next_renewal_ = now + renewal_interval;
@@ -312,12 +362,14 @@ class task_courier final : public courier {
   std::string result_types_;
   std::optional<worker_news> workers_;
   open_attempts attempts_{[this](attempt_order m) { caf::anon_send(runner_, std::move(m)); }};
+  uint64_t last_begun_ = 0;  // as in wanted_tasks
+  std::map<type_hash, instant> full_until_;
   bool is_frozen_ = false;
   instant next_transfer_ = instant::min();
   uint64_t transfers_ = 0;
   // These are for the time after the leadership.
   std::optional<instant> next_renewal_;
-  instant last_work_;
+  instant last_work_, last_query_;
   std::optional<server_rotation> servers_;
   std::map<std::string, size_t> positions_;  // at which each delivery was sent
   std::vector<std::shared_ptr<void>> tokens_;
@@ -335,7 +387,8 @@ void attach_task_courier(raft node, const shard_program& program,
     if (now.node != node.id()) return;
     auto& system = node.server().home_system();
     if (auto runner = task_runner_of(system, node.extension<other_groups_of_host>().workers))
-      running = system.spawn<task_courier>(node, now, std::move(runner), &program, metrics);
+      running = system.spawn<compat::quick<task_courier>>(node, now, std::move(runner), &program,
+                                                          metrics);
   });
 }
 

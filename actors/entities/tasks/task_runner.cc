@@ -12,7 +12,7 @@
 namespace troupe::entity_detail {
 namespace {
 
-class task_runner final : public compat::event_actor {
+class task_runner : public compat::event_actor {
  public:
   task_runner(caf::actor_config& config, std::weak_ptr<worker_board> board)
       : compat::event_actor(config), board_(std::move(board)) {}
@@ -33,7 +33,11 @@ class task_runner final : public compat::event_actor {
               advance();
             },
             [this](const attempt_order& m) {
-              workers_.at(m.attempt->type).on_order(m);
+              workers_.at(m.attempt->type).on_order(m, admitted_now());
+              advance_soon();
+            },
+            [this](const wake&) {
+              is_about_to_advance_ = false;
               advance();
             },
             [this](worker_result& m) { on_result(std::move(m)); },
@@ -105,7 +109,7 @@ class task_runner final : public compat::event_actor {
   void on_result(worker_result m) {
     auto& worker = workers_.at(m.attempt->type);
     worker.on_result(std::move(m));
-    advance();
+    advance_soon();
   }
 
   // -- the end of the process --
@@ -139,6 +143,11 @@ class task_runner final : public compat::event_actor {
   }
 
   // -- each message ends here --
+
+  // Attempts begin and end in bursts, so this waits for the messages that are in the mailbox.
+  void advance_soon() {
+    if (!std::exchange(is_about_to_advance_, true)) send(this, wake{});
+  }
 
   void advance() {
     if (crash_watch_ && !has_crashed_ && has_crashed_outside_machines()) report_crash();
@@ -217,6 +226,7 @@ class task_runner final : public compat::event_actor {
   worker_board::task_types missed_;
   worker_news news_;
   std::vector<caf::actor_addr> couriers_;
+  bool is_about_to_advance_ = false;
   alarm alarm_;
   std::optional<draining> drain_;
   std::shared_ptr<void> crash_watch_;
@@ -226,7 +236,8 @@ class task_runner final : public compat::event_actor {
 }  // namespace
 
 caf::actor task_runner_of(caf::actor_system& system, const std::shared_ptr<worker_board>& board) {
-  return board->runner([&] { return system.spawn<task_runner>(std::weak_ptr(board)); });
+  return board->runner(
+      [&] { return system.spawn<compat::quick<task_runner>>(std::weak_ptr(board)); });
 }
 
 }  // namespace troupe::entity_detail

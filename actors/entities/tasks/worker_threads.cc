@@ -27,12 +27,22 @@ struct worker_threads::shared {
       if (const auto to = caf::actor_cast<caf::actor>(receiver))
         caf::anon_send(to, std::move(result));
       ++idle;
-      changed.wait_for(lock, idle_timeout, [this] { return !jobs.empty() || !receiver; });
+      const auto end = std::chrono::steady_clock::now() + idle_timeout;
+      for (bool has_timed_out = false; jobs.empty() && receiver && !has_timed_out;) {
+        has_timed_out = changed.wait_until(lock, end) == std::cv_status::timeout;
+        is_waking = false;
+      }
       --idle;
       if (jobs.empty()) return;
       work = std::move(jobs.front());
       jobs.pop_front();
+      wake_next();
     }
+  }
+
+  // Threads wake each other in a chain, so that a burst of quick jobs needs only a few of them.
+  void wake_next() {
+    if (!jobs.empty() && !std::exchange(is_waking, true)) changed.notify_one();
   }
 
   std::mutex mutex;
@@ -40,6 +50,7 @@ struct worker_threads::shared {
   caf::actor_addr receiver;  // null: the actor system may be gone
   std::deque<job> jobs;      // at most one for each idle thread
   size_t idle = 0;
+  bool is_waking = false;  // an idle thread is notified, and has not run yet
 };
 
 worker_threads::worker_threads(caf::actor_addr receiver) : shared_(std::make_shared<shared>()) {
@@ -61,7 +72,7 @@ absl::Status worker_threads::run(job work) {
   };
   if (const std::lock_guard lock(shared_->mutex); shared_->jobs.size() < shared_->idle) {
     shared_->jobs.push_back(std::move(work));
-    shared_->changed.notify_one();
+    shared_->wake_next();
     return absl::OkStatus();
   }
   return service::start_threads(

@@ -5,7 +5,7 @@
 #include <array>
 #include <chrono>
 #include <optional>
-#include <random>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -70,9 +70,17 @@ step_request task_request(std::string name, const T& task) {
   return request_for(journal_step::kind::task, std::move(name), {}, id_of<task_of<W, T>>(), task);
 }
 
+// A value that cannot be decoded again would fail each write of the run.
+template <class T>
+std::string checked_bytes_of(const T& value, const char* error) {
+  auto bytes = encode_state(value);
+  if (!codec::decode<T>(bytes)) throw std::runtime_error(error);
+  return bytes;
+}
+
 }  // namespace entity_detail
 
-// A step that has begun. It is valid until the function returns or waits.
+// A step that has begun. It is valid only within this call of the function.
 template <class T>
 class step {
  public:
@@ -91,6 +99,8 @@ class step {
   }
   // Waits too, and returns whether `get` throws step_failed.
   bool fails() const { return pass_->await_failure(position_); }
+  // The call, task or child goes on whatever becomes of the run, which ignores its error.
+  void detach() const { pass_->detach(position_); }
   std::string name() const { return pass_->at(position_).name; }
   // Of a task: the id that its worker gets.
   std::string task_id() const { return pass_->at(position_).target.key; }
@@ -127,12 +137,11 @@ class flow {
     entity_detail::replay& pass_;
   };
 
-  flow(entity_detail::replay& pass, std::optional<W>& next_input)
-      : pass_(pass), next_input_(next_input) {}
+  explicit flow(entity_detail::replay& pass) : pass_(pass) {}
   flow(const flow&) = delete;
   flow& operator=(const flow&) = delete;
 
-  const std::string& key() const { return pass_.write().self().key; }
+  const std::string& key() const { return pass_.key(); }
   // The version of `W` when this run began or last restarted.
   uint64_t version() const { return pass_.version(); }
 
@@ -192,30 +201,27 @@ class flow {
 
   // Each replay gets the value of the first.
   std::chrono::sys_time<std::chrono::milliseconds> now(std::string name) {
-    return record(std::move(name),
-                  std::chrono::sys_time<std::chrono::milliseconds>(pass_.write().calendar_time()));
+    using date = std::chrono::sys_time<std::chrono::milliseconds>;
+    return step<date>(pass_, pass_.record_time(std::move(name))).get();
   }
   uint64_t random(std::string name) {
-    thread_local std::random_device rng;
-    return record(std::move(name), uint64_t{rng()} << 32 | rng());
+    return step<uint64_t>(pass_, pass_.record_random(std::move(name))).get();
   }
 
-  // Waits for the step that ends first, and returns its position. The others go on.
+  // Waits for the step that ends first, and returns its position. The others go on until the run
+  // ends, which cancels them.
   template <class... Ts>
   size_t first_of(const step<Ts>&... steps) {
     return pass_.await_first(std::array<size_t, sizeof...(Ts)>{steps.position_...});
   }
   template <class T>
   size_t first_of(const std::vector<step<T>>& steps) {
-    std::vector<size_t> positions;
-    positions.reserve(steps.size());
-    for (const auto& s : steps) positions.push_back(s.position_);
-    return pass_.await_first(positions);
+    return pass_.await_first(positions_of(steps));
   }
   // Waits until all have ended. Then it returns their answers, or throws the first error.
   template <class T>
   auto all_of(const std::vector<step<T>>& steps) {
-    for (const auto& s : steps) first_of(s);
+    pass_.await_all(positions_of(steps));
     if constexpr (std::same_as<T, std::monostate>) {
       for (const auto& s : steps) s.get();
     } else {
@@ -227,13 +233,15 @@ class flow {
   }
 
   undo_steps on_undo() { return undo_steps(pass_); }
-  // Runs those steps now, one at a time and the last one first. No cancellation interrupts that.
+  // Cancels the tasks and children that are under way, and waits for those and for the calls. Then
+  // it runs the undo steps, one at a time and the last one first. No cancellation interrupts that.
   void undo() { pass_.undo(); }
 
-  // Runs the function again with this input and an empty journal. Messages that wait are kept.
-  [[noreturn]] void restart(W input) {
-    if (!pass_.is_suspended()) next_input_ = std::move(input);
-    pass_.restart();
+  // Ends the steps as a return does, and runs the function again with this input and an empty
+  // journal. Messages that wait are kept.
+  [[noreturn]] void restart(const W& input) {
+    pass_.restart(entity_detail::checked_bytes_of(
+        input, "the input of the restart could not be decoded again"));
   }
 
  private:
@@ -244,14 +252,14 @@ class flow {
     return {pass_, pass_.begin(std::move(request))};
   }
   template <class T>
-  T record(std::string name, const T& value) {
-    return step<T>(pass_,
-                   pass_.record(std::move(name), codec::description_of<T>(), codec::encode(value)))
-        .get();
+  static std::vector<size_t> positions_of(const std::vector<step<T>>& steps) {
+    std::vector<size_t> positions;
+    positions.reserve(steps.size());
+    for (const auto& s : steps) positions.push_back(s.position_);
+    return positions;
   }
 
   entity_detail::replay& pass_;
-  std::optional<W>& next_input_;
 };
 
 }  // namespace troupe

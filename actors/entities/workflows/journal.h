@@ -1,8 +1,10 @@
 // What one run of a workflow has stored. These fields are in logs, so they can only be appended to.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "../program/shard_program.h"
@@ -20,7 +22,8 @@ struct journal_value {
 // A run numbers its events from 1: the start, responses, timers, messages and a cancellation. The
 // numbers let each replay see them in the same order.
 struct journal_step {
-  // The last two end at once, and have no effect.
+  // The last three end at once, and have no effect. A `limit` stands where the run had no room for
+  // a step.
   enum class kind : uint8_t {
     call = 0,
     task = 1,
@@ -28,7 +31,8 @@ struct journal_step {
     receive = 3,
     child = 4,
     value = 5,
-    named_undo = 6
+    named_undo = 6,
+    limit = 7,
   };
 
   std::string name;
@@ -36,18 +40,28 @@ struct journal_step {
   uint64_t request_hash = 0;
   // Of a call or a child. A task has its id as the key, and a `receive` its message as the type.
   entity_id target = {};
-  uint64_t effect = 0;  // the id of its call, task or timer
+  // The id of its call, task or timer. An undo step that has failed has that of the timer of its
+  // next attempt, and 0 when that is due.
+  uint64_t effect = 0;
   bool is_undo = false;
   uint64_t begun = 0, ended = 0;  // events; 0: it is open
   uint64_t timed_out = 0;         // a `receive` ends only when the function waits for it
   journal_value value = {};
   std::string error = {};
-  bool has_answer_row = false;  // that has the bytes of `value` (journal_rows.h)
+  bool has_answer_row = false;  // a journal_answer has the bytes of `value`
+  bool is_detached = false;
+  bool is_withdrawn = false;     // the child is told that the run no longer waits for it
+  uint64_t failed_attempts = 0;  // of an undo step
 
   bool has_timer() const { return what == kind::sleep || what == kind::receive; }
+  // Whether it is a call, task or child that must end before its run does.
+  bool is_owned() const {
+    return (what == kind::call || what == kind::task || what == kind::child) && !is_detached;
+  }
   friend auto inspect(auto& f, journal_step& s) {
     return TROUPE_FIELDS(f, s.name, s.what, s.request_hash, s.target, s.effect, s.is_undo, s.begun,
-                         s.ended, s.timed_out, s.value, s.error, s.has_answer_row);
+                         s.ended, s.timed_out, s.value, s.error, s.has_answer_row, s.is_detached,
+                         s.is_withdrawn, s.failed_attempts);
   }
 };
 
@@ -61,6 +75,8 @@ struct journal_message {
   }
 };
 
+// The state of a run has only the last steps, and a few small messages and waiters. The rest is in
+// the rows below.
 struct journal {
   journal_value store(const std::string& schema, std::string bytes);
   bool is_under_way() const { return phase == run_phase::open || phase == run_phase::stopped; }
@@ -77,11 +93,46 @@ struct journal {
   std::string error;  // why it has failed or is stopped
   uint16_t http_status = 0;
   uint64_t row_bytes = 0;  // of its earlier steps and large answers, which are in rows
+  std::map<type_hash, uint64_t> message_row_bytes;  // as run_inbox counts them, by their type
+  uint64_t waiter_rows = 0;
+  uint64_t undo_alarm = 0;  // the timer that lists a failing undo step in `ctl failures`
+  uint64_t starter = 0;     // a hash of the run that has started this one; 0: none, or unknown
 
   // Programs do not compile these again for each workflow.
   friend caf::error inspect(codec::reader& f, journal& j);
   friend caf::error inspect(codec::writer& f, journal& j);
   friend caf::error inspect(codec::describer& f, journal& j);
+};
+
+// -- the rows of a run --
+
+struct journal_page {
+  using key = uint32_t;
+  static constexpr std::string_view log_name = "troupe::steps";
+  std::vector<journal_step> steps;
+
+  friend caf::error inspect(codec::reader& f, journal_page& p);
+  friend caf::error inspect(codec::writer& f, journal_page& p);
+  friend caf::error inspect(codec::describer& f, journal_page& p);
+};
+
+struct journal_answer {
+  using key = uint32_t;  // the position of its step
+  static constexpr std::string_view log_name = "troupe::answer";
+  std::string bytes;
+
+  friend auto inspect(auto& f, journal_answer& a) { return TROUPE_FIELDS(f, a.bytes); }
+};
+
+// Anything else for which the state has no room. A restart keeps these rows.
+struct journal_item {
+  enum class kind : uint8_t { input = 0, restart_input = 1, result = 2, message = 3, waiter = 4 };
+  // A message has its type and its event, and a waiter its type and its key.
+  using key = std::tuple<kind, type_hash, uint64_t, std::string>;
+  static constexpr std::string_view log_name = "troupe::item";
+  journal_value value = {};
+
+  friend auto inspect(auto& f, journal_item& i) { return TROUPE_FIELDS(f, i.value); }
 };
 
 }  // namespace troupe::entity_detail

@@ -1,11 +1,12 @@
 #include "actors/entities/workflows/journal_report.h"
 
 #include <array>
-#include <map>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/entities/workflows/replay.h"
+#include "actors/entities/workflows/run_entries.h"
+#include "actors/entities/workflows/run_inbox.h"
 #include "actors/runtime/compat/errors.h"
 #include "actors/types/json/json.h"
 #include "storage/try.h"
@@ -20,21 +21,50 @@ std::string json_of_value(const journal& j, const journal_value& value) {
   return schema ? codec::to_json(*schema, value.bytes).value_or("null") : "null";
 }
 
-std::string json_of_step(const journal& j, const journal_step& s) {
+std::string json_of_step(const run_store& run, size_t position) {
   using codec::json_of_text;
-  static constexpr std::array kinds{"call",  "task",  "sleep",  "receive",
-                                    "start", "value", "on_undo"};
+  static constexpr std::array kinds{"call",  "task",  "sleep",   "receive",
+                                    "start", "value", "on_undo", "limit"};
+  const auto& s = run.steps()[position];
   auto text = absl::StrCat(R"({"name":)", json_of_text(s.name), R"(,"kind":")",
                            kinds.at(static_cast<size_t>(s.what) % kinds.size()), "\"");
   if (!s.target.key.empty())
     absl::StrAppend(&text, s.what == journal_step::kind::task ? R"(,"task_id":)" : R"(,"to":)",
                     json_of_text(s.target.key));
-  absl::StrAppend(&text, R"(,"is_open":)", s.ended == 0 && s.timed_out == 0 ? "true" : "false");
+  const bool is_open = run.head().is_under_way() && s.ended == 0 && s.timed_out == 0;
+  absl::StrAppend(&text, R"(,"is_open":)", is_open ? "true" : "false");
+  if (s.is_detached) text += R"(,"is_detached":true)";
+  if (s.failed_attempts != 0) absl::StrAppend(&text, R"(,"failed_attempts":)", s.failed_attempts);
   if (!s.error.empty())
     absl::StrAppend(&text, R"(,"error":)", json_of_text(s.error));
   else if (s.ended != 0 && s.ended != s.timed_out && s.what != journal_step::kind::named_undo)
-    absl::StrAppend(&text, R"(,"answer":)", json_of_value(j, s.value));
+    absl::StrAppend(&text, R"(,"answer":)", json_of_value(run.head(), run.answer_of(position)));
   return text + "}";
+}
+
+// The steps of a long run would not fit into an answer, so it shows the last ones that do.
+std::string members_for_steps(const run_store& run) {
+  constexpr size_t max_bytes = 16 << 20;
+  std::vector<std::string> shown;
+  size_t left = run.steps().size();
+  for (size_t bytes = 0; left > 0 && bytes < max_bytes;)
+    bytes += shown.emplace_back(json_of_step(run, --left)).size();
+  return absl::StrCat(left != 0 ? absl::StrCat(R"(,"earlier_steps":)", left) : "", R"(,"steps":[)",
+                      absl::StrJoin(shown.rbegin(), shown.rend(), ","), "]");
+}
+
+// The journal is the first field of the state, and each other one is an optional.
+absl::StatusOr<std::string> members_for_values(const run_store& run, const codec::schema& state) {
+  std::string text;
+  for (size_t field = 1; field < state.root().parts.size(); ++field) {
+    const auto& part = state.root().parts[field];
+    const auto type = state.of_type(state.types[part.type].parts.back().type);
+    TROUPE_TRY_LET(const auto bytes,
+                   run.get(static_cast<journal_item::kind>(field - 1), type.bytes()));
+    TROUPE_TRY_LET(const auto json, bytes ? codec::to_json(type, *bytes) : std::string("null"));
+    absl::StrAppend(&text, ",\"", part.name, "\":", json);
+  }
+  return text;
 }
 
 // Empty if the run goes on.
@@ -49,20 +79,17 @@ std::string why_stopped(const shard_draft& draft, const entity_id& run) {
 
 }  // namespace
 
-// The journal is the first field, and the others have the program's types.
 absl::StatusOr<std::string> report_run(const shard_draft& shard, const entity_id& run) try {
-  TROUPE_TRY_LET(const auto loaded, shard.load(run));
-  if (!loaded) return "null";
-  const std::string_view state = *loaded;
-  journal j;
-  static_cast<void>(codec::reader(state, codec::max_state_depth)(j));
-  auto typed = shard.program().at(run.type).parsed.value();
-  typed.types.front().parts.erase(typed.types.front().parts.begin());
-  TROUPE_TRY_LET(const auto members, codec::to_json(typed, state.substr(codec::encode(j).size())));
+  constexpr size_t max_message_rows = 8;
+  TROUPE_TRY_LET(const auto state, shard.load(run));
+  if (!state) return "null";
+  const auto& type = shard.program().at(run.type);
   row_write rows(shard, run);
-  journal_rows all(j, rows);
-  for (size_t position = 0; position < j.steps.size(); ++position) all.answer_of(position);
-  const auto add_step = [&](std::string* out, const auto& s) { *out += json_of_step(j, s); };
+  run_store store(type, *state);
+  store.attach(shard, rows);
+  store.load_steps();
+  const auto& j = store.head();
+  TROUPE_TRY_LET(const auto values, members_for_values(store, type.parsed.value()));
   const auto add_message = [&](std::string* out, const auto& m) {
     *out += json_of_value(j, m.value);
   };
@@ -70,8 +97,9 @@ absl::StatusOr<std::string> report_run(const shard_draft& shard, const entity_id
       R"({"phase":")", run_phase_names.at(static_cast<size_t>(j.phase) % run_phase_names.size()),
       R"(","error":)", j.error.empty() ? "null" : codec::json_of_text(j.error),
       R"(,"is_cancelled":)", j.cancelled != 0 ? "true" : "false", R"(,"version":)", j.version,
-      R"(,"steps":[)", absl::StrJoin(j.steps, ",", add_step), R"(],"inbox":[)",
-      absl::StrJoin(j.inbox, ",", add_message), "],", members.substr(1));
+      members_for_steps(store), R"(,"inbox":[)",
+      absl::StrJoin(run_inbox(store).first_of_all(max_message_rows), ",", add_message), "]", values,
+      "}");
 } catch (const row_write::refusal& e) {
   return absl::FailedPreconditionError(e.what());
 }

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
+#include <random>
 #include <stdexcept>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/workflows/run_entries.h"
+#include "actors/entities/workflows/run_inbox.h"
+#include "actors/entities/workflows/run_limits.h"
+#include "actors/entities/workflows/run_steps.h"
 #include "actors/programs/description/response.h"
-#include "actors/runtime/compat/errors.h"
 #include "actors/types/value_hash.h"
 
 namespace troupe::entity_detail {
@@ -17,46 +20,50 @@ namespace {
 using step_kind = journal_step::kind;
 constexpr uint64_t never = UINT64_MAX;
 
-// A later release may append fields to the message, and may change how long a step waits.
-uint64_t hash_of_request(const step_request& r) {
-  const auto of_message = r.schema != nullptr ? codec::hash_of_value(*r.schema, r.message) : 0;
-  return of_message ^ std::rotl(codec::hash_of(r.target.key), 1) ^
-         (uint64_t{r.wrapper} << 32 | r.target.type);
+// An earlier release has stored the whole name.
+bool is_named(const journal_step& step, std::string_view name) {
+  return step.name == name || step.name == name.substr(0, run_limits::name_bytes);
 }
+
+// In release 0.7.0 a cancellation was a std::exception.
+struct old_cancellation : workflow_cancelled, std::runtime_error {
+  old_cancellation() : runtime_error(workflow_cancelled::what()) {}
+};
 
 std::string quoted_name(const std::string& step) {
   return absl::StrCat("`", codec::printable_name(step), "`");
 }
 
-// Such a request would fail the whole write, again at each retry. It fails only its step.
-std::string obstacle_of(const step_request& r) {
-  if (r.what == step_kind::call || r.what == step_kind::child)
-    if (const auto why = check_key(r.target.key)) return compat::to_plain(why).text;
-  constexpr size_t of_wrapper = 2 * entity_limits::key_bytes + 64;
-  const auto limit =
-      (r.what == step_kind::task ? entity_limits::task_bytes : entity_limits::call_bytes) -
-      of_wrapper;
-  return r.message.size() > limit ? absl::StrCat("its message has more than ", limit, " bytes")
-                                  : "";
-}
-
 }  // namespace
 
-std::string entry_of_timer(const shard_program& program, const entity_id& run,
-                           const workflow_timer& timer) {
-  const auto& name = program.at(run.type).name;
-  const auto wrapper =
-      id_of_name(absl::StrCat(name, "/timer/", std::string(workflow_timer::log_name)));
-  std::string entry;
-  begin_entry(wrapper, {}, entry);
-  entry += prefix_of_timer(run.key, timer.id);
-  codec::append(entry, timer);
-  return entry;
+replay::replay(run_steps& run, rules by, std::function<bool()> park)
+    : run_(run),
+      rules_(by),
+      journal_(run.store().head()),
+      park_(std::move(park)),
+      clock_(run.size() == 0 ? journal_.last_event : 0) {}
+
+const std::string& replay::key() const { return run_.self().key; }
+uint64_t replay::version() const { return journal_.version; }
+const journal_step& replay::at(size_t step) const { return run_.at(step); }
+
+bool replay::is_next(std::string_view name) const {
+  return !is_at_end() && is_named(at(reached_), name);
 }
 
-uint64_t set_timer(entity_write& write, workflow_timer::purpose what, timer_delay delay) {
-  auto entry = entry_of_timer(write.program(), write.self(), {what, write.next_id()});
-  return write.add_timer(delay, std::move(entry), /*is_readable=*/true);
+// Before its end the journal has the effects already, and a changed function must have none.
+bool replay::is_at_end() const { return reached_ == run_.size(); }
+
+std::string replay::difference() const {
+  if (!difference_.empty() || is_at_end()) return difference_;
+  return absl::StrCat("it does not reach the step ", quoted_name(at(reached_).name));
+}
+
+// -- leaving the function -------------------------------------------------------------------------
+
+void replay::check_is_running() {
+  if (is_suspended_) suspend();
+  if (!limit_.empty() && !is_undoing_) throw limit_reached{limit_};
 }
 
 void replay::suspend() {
@@ -69,14 +76,36 @@ void replay::stop(std::string why) {
   suspend();
 }
 
-void replay::restart() {
-  restarts_ |= !is_suspended_;
+// A round that began after a cancellation may have no step at which to get it.
+void replay::restart(std::string input) {
+  finish();
+  if (has_cancellation_before(run_.size() != 0 ? at(0).begun : never)) throw_cancellation();
+  if (const auto why = run_limits::check("the input of the restart has", input.size());
+      !why.empty())
+    throw limit_reached{limit_ = why};
+  for (size_t step = 0; step < reached_ && is_at_end(); ++step) {
+    if (run_.has_done_share()) pause({});
+    run_.release_child(step);
+  }
+  next_input_ = std::move(input);
   suspend();
 }
 
-std::string replay::difference() const {
-  if (!difference_.empty() || reached_ == journal_.steps.size()) return difference_;
-  return absl::StrCat("it does not reach the step ", quoted_name(at(reached_).name));
+void replay::park(condition until) {
+  awaited_ = &until;
+  const bool goes_on = is_at_end() && park_();
+  awaited_ = nullptr;
+  if (!goes_on) suspend();
+}
+
+void replay::wait_until(condition holds) {
+  if (!holds()) park(holds);
+}
+
+// Any event ends the pause.
+void replay::pause(timer_delay delay) {
+  run_.resume_after(delay);
+  park([] { return true; });
 }
 
 // -- cancellation ---------------------------------------------------------------------------------
@@ -89,171 +118,251 @@ bool replay::has_cancellation_before(uint64_t event) const {
          !is_undoing_;
 }
 
+// If the function goes on, its end does not wait for the tasks and children that it has begun so
+// far.
 void replay::throw_cancellation() {
   has_thrown_cancellation_ = true;
+  clock_ = std::max(clock_, journal_.cancelled);
+  for (size_t step = 0; step < reached_; ++step)
+    if (at(step).what != step_kind::call) note(step, interest::lost);
+  if (rules_ == rules::of_0_7) throw old_cancellation();
   throw workflow_cancelled();
 }
 
 // -- beginning a step -----------------------------------------------------------------------------
 
+// A later release may append fields to the message, and may change how long a step waits.
 size_t replay::begin(step_request request) {
-  if (is_suspended_) suspend();
-  auto& steps = journal_.steps;
-  const bool is_new = reached_ == steps.size();
+  constexpr std::chrono::seconds pause_at_full_queue(1);
+  check_is_running();
   if (request.what < step_kind::value &&
-      has_cancellation_before(is_new ? never : at(reached_).begun))
+      has_cancellation_before(is_at_end() ? clock_ : at(reached_).begun))
     throw_cancellation();
-  const auto hash = hash_of_request(request);
-  if (is_new) {
-    journal_step step{std::move(request.name), request.what, hash, request.target};
-    step.is_undo = is_undoing_;
-    step.begun = journal_.last_event;
-    start(step, request);
-    steps.push_back(std::move(step));
-  } else if (at(reached_).name != request.name) {
-    stop(absl::StrCat("it begins the step ", quoted_name(request.name), " in place of ",
-                      quoted_name(at(reached_).name)));
-  } else if (at(reached_).what != request.what || at(reached_).request_hash != hash) {
-    stop(absl::StrCat("the step ", quoted_name(request.name), " has another target or message"));
-  }
-  return reached_++;
+  while (is_at_end() && (run_.has_done_share() || run_.fills_queue_of(request)))
+    pause(run_.has_done_share() ? timer_delay() : timer_delay::of(pause_at_full_queue));
+  const auto hash = hash_of_request(
+      request.target, request.wrapper,
+      request.schema != nullptr ? codec::hash_of_value(*request.schema, request.message) : 0);
+  if (is_at_end())
+    add_step(request, hash);
+  else
+    check_is_unchanged(request, hash);
+  const auto& step = at(reached_++);
+  interests_.push_back(interest::none);
+  clock_ = std::max(clock_, step.begun);
+  if (step.what == step_kind::limit) throw limit_reached{limit_ = step.error};
+  return reached_ - 1;
 }
 
-void replay::start(journal_step& step, const step_request& request) {
-  if (step.what == step_kind::named_undo) step.ended = step.begun;
-  if (step.what >= step_kind::value) return;
-  if (step.has_timer()) {
-    if (request.delay.ms < timer_delay::longest_ms)
-      step.effect = set_timer(write_, workflow_timer::purpose::step, request.delay);
-    return;
-  }
-  const auto& readers = write_.program().description().is_readable;
-  if (!readers.contains(request.wrapper))
-    stop(absl::StrCat("the target of the step ", quoted_name(step.name),
+// A full run still names undo steps, since the step before such a one has taken effect.
+std::string replay::limit_for(const step_request& request) const {
+  if (is_undoing_) return "";
+  const size_t room = request.what == step_kind::named_undo ? 3 : 1;
+  auto why =
+      run_limits::check("the run would have", run_.size() + 1, room * run_limits::steps, "steps");
+  if (why.empty())
+    why = run_limits::check("the run's steps and answers have", journal_.row_bytes,
+                            room * run_limits::journal_bytes);
+  return why;
+}
+
+// A limit is in the journal, so that each replay meets it at the same step.
+void replay::add_step(const step_request& request, uint64_t hash) {
+  if (request.wrapper != 0 &&
+      !run_.write().program().description().is_readable.contains(request.wrapper))
+    stop(absl::StrCat("the target of the step ", quoted_name(request.name),
                       " is missing from spawn_entities"));
-  const bool is_task = step.what == step_kind::task;
-  if (is_task) step.target.key = write_.next_task_id();
-  const auto body = prefix_of_request(step.target.key, write_.self()) + request.message;
-  step.error = obstacle_of(request);
-  if (step.error.empty() && !readers.at(request.wrapper)(body))
-    step.error = "its message could not be decoded again";
-  if (!step.error.empty()) {
-    step.ended = step.begun;
-    return;
-  }
-  std::string entry;
-  begin_entry(request.wrapper, request.since, entry);
-  entry += body;
-  step.effect = is_task ? write_.add_task(std::move(entry), /*is_readable=*/true)
-                        : write_.add_call(step.target, std::move(entry), /*is_readable=*/true);
+  journal_step step{.name = request.name.substr(0, run_limits::name_bytes),
+                    .what = request.what,
+                    .request_hash = hash,
+                    .target = {request.target.type, ""},
+                    .is_undo = is_undoing_,
+                    .begun = clock_,
+                    .error = limit_for(request)};
+  if (!step.error.empty()) step.what = step_kind::limit;
+  const auto position = run_.store().add(std::move(step));
+  run_.start(position, request);
+  // After a pause, the task has missed the cancellation of the others.
+  if (request.what == step_kind::task && has_cancellation_before(never)) run_.cancel(position);
 }
 
-size_t replay::record(std::string name, const codec::description& type, std::string value) {
-  const auto position = begin({step_kind::value, std::move(name)});
-  if (auto& step = journal_.steps[position]; step.ended == 0) {
-    step.ended = step.begun;
-    step.value = journal_.store(type.schema, std::move(value));
-  }
-  return position;
+// A corrected release may mend the request of an undo step that has failed.
+void replay::check_is_unchanged(const step_request& request, uint64_t hash) {
+  const auto& step = at(reached_);
+  if (step.what == step_kind::limit && !is_undoing_) return;
+  if (!is_named(step, request.name))
+    stop(absl::StrCat("it begins the step ", quoted_name(request.name), " in place of ",
+                      quoted_name(step.name)));
+  if (step.what != request.what || (step.request_hash != hash && step.failed_attempts == 0))
+    stop(absl::StrCat("the step ", quoted_name(request.name), " has another target or message"));
+}
+
+size_t replay::record(std::string name, const codec::description& type,
+                      absl::FunctionRef<std::string()> make) {
+  const bool is_new = is_at_end();
+  const auto step = begin({step_kind::value, std::move(name)});
+  if (is_new) run_.store().set_answer(step, run_.store().head().store(type.schema, make()));
+  return step;
+}
+
+size_t replay::record_time(std::string name) {
+  using date = std::chrono::sys_time<std::chrono::milliseconds>;
+  return record(std::move(name), codec::description_of<date>(),
+                [this] { return codec::encode(date(run_.write().calendar_time())); });
+}
+
+size_t replay::record_random(std::string name) {
+  return record(std::move(name), codec::description_of<uint64_t>(), [] {
+    thread_local std::random_device rng;
+    return codec::encode(uint64_t{rng()} << 32 | rng());
+  });
+}
+
+// The journal has it, since a cancellation or an operator must know without the function.
+void replay::detach(size_t step) {
+  check_is_running();
+  if (at(step).is_owned()) run_.store().change(step).is_detached = true;
 }
 
 void replay::add_undo(step_request request) {
   begin({step_kind::named_undo, request.name});
-  undo_.emplace_back(std::move(request), reached_);
-}
-
-// A step must not take effect after the one that undoes it. A changed function cancels nothing.
-void replay::settle(size_t count) {
-  const auto is_under_way = [](const journal_step& s) {
-    return s.ended == 0 && (s.what == step_kind::call || s.what == step_kind::task);
-  };
-  const auto steps = std::span(journal_.steps).first(count);
-  if (std::ranges::none_of(steps, is_under_way)) return;
-  if (!is_suspended_ && reached_ == journal_.steps.size())
-    for (const auto& s : steps)
-      if (is_under_way(s) && s.what == step_kind::task && !s.is_undo) write_.cancel(s.effect);
-  suspend();
-}
-
-void replay::undo() {
-  std::optional<step_failed> first_error;
-  is_undoing_ = true;
-  while (!undo_.empty()) {
-    auto [request, steps_before] = std::move(undo_.back());
-    undo_.pop_back();
-    settle(steps_before);
-    const std::array step{begin(std::move(request))};
-    await_first(step);
-    if (const auto& s = at(step[0]); !s.error.empty() && !first_error)
-      first_error.emplace(s.name, s.error);
-  }
-  is_undoing_ = false;
-  if (first_error) throw *std::move(first_error);
+  undo_.push_back(std::move(request));
 }
 
 // -- waiting for a step ---------------------------------------------------------------------------
 
-std::vector<journal_message>::iterator replay::message_for(const journal_step& step) {
-  return std::ranges::find_if(journal_.inbox, [&](const journal_message& m) {
-    return m.type == step.target.type && (step.timed_out == 0 || m.arrived < step.timed_out);
-  });
-}
-
 // The event at which the step has ended, or would end if the function waited for it.
-uint64_t replay::end_of(const journal_step& step) {
+uint64_t replay::end_of(const journal_step& step) const {
   if (step.ended != 0) return step.ended;
   if (step.what != step_kind::receive) return never;
-  if (const auto message = message_for(step); message != journal_.inbox.end())
-    return message->arrived;
-  return step.timed_out != 0 ? step.timed_out : never;
+  return std::min(run_inbox(run_.store()).first_arrival(step.target.type).value_or(never),
+                  step.timed_out != 0 ? step.timed_out : never);
+}
+
+void replay::note(size_t step, interest shown) {
+  interests_[step] = std::max(interests_[step], shown);
 }
 
 // A `receive` that has lost a race takes no message, so that a later one gets it.
 size_t replay::await_first(std::span<const size_t> steps) {
-  if (is_suspended_) suspend();
+  check_is_running();
   if (steps.empty()) throw std::invalid_argument("first_of needs a step");
-  const auto first = std::ranges::min_element(steps, {}, [&](size_t s) { return end_of(at(s)); });
-  auto& step = journal_.steps[*first];
-  const auto end = end_of(step);
-  const auto may_last = [&](size_t s) {
-    return at(s).has_timer() || at(s).what == step_kind::child;
+  if (is_at_end() && run_.has_done_share()) pause({});
+  const auto any_is = [&](auto... kinds) {
+    return std::ranges::any_of(steps, [&](size_t s) { return ((at(s).what == kinds) || ...); });
   };
-  const auto is_call = [&](size_t s) { return at(s).what == step_kind::call; };
-  if (has_cancellation_before(end) && std::ranges::any_of(steps, may_last) &&
-      std::ranges::none_of(steps, is_call))
-    throw_cancellation();
-  // Only a changed function could take a message before it has reached all steps.
-  if (end == never || (step.ended == 0 && reached_ < journal_.steps.size())) suspend();
-  if (step.ended == 0 && end != step.timed_out) {
-    const auto message = message_for(step);
-    step.value = std::move(message->value);
-    journal_.inbox.erase(message);
-    write_.cancel(step.effect);
+  const auto is_interrupted = [&](uint64_t end) {
+    return has_cancellation_before(end) && !any_is(step_kind::call) &&
+           any_is(step_kind::sleep, step_kind::receive, step_kind::child);
+  };
+  auto first = steps.begin();
+  auto end = never;
+  wait_until([&] {
+    first = std::ranges::min_element(steps, {}, [this](size_t s) { return end_of(at(s)); });
+    end = end_of(at(*first));
+    return end != never || is_interrupted(end);
+  });
+  if (is_interrupted(end)) throw_cancellation();
+  if (at(*first).ended == 0) {
+    // Only a changed function could take a message before it has reached all steps.
+    if (!is_at_end()) suspend();
+    run_.end_receive(*first, end);
   }
-  step.ended = end;
+  clock_ = std::max(clock_, end);
+  for (const auto s : steps) note(s, s == *first ? interest::won : interest::lost);
   return first - steps.begin();
 }
 
-bool replay::await_failure(size_t position) {
-  await_first(std::array{position});
-  const auto& step = at(position);
-  if (step.what == step_kind::task && has_cancellation_before(step.ended) &&
-      (step.error == task_cancelled || step.error == task_cancelled_in_time))
-    throw_cancellation();
-  return !step.error.empty();
+// The first wait only spares a parked function a switch of threads for each answer.
+void replay::await_all(std::span<const size_t> steps) {
+  check_is_running();
+  auto open = steps.begin();
+  wait_until([&] {
+    while (open != steps.end() && at(*open).ended != 0) ++open;
+    return open == steps.end() || at(*open).what == step_kind::receive ||
+           has_cancellation_before(never);
+  });
+  for (const auto step : steps) await_first(std::array{step});
+  for (const auto step : steps) note(step, interest::seen);
 }
 
-std::optional<std::string> replay::await(size_t position, const codec::description& type) {
-  const auto& step = at(position);
-  if (await_failure(position)) throw step_failed(step.name, step.error);
-  if (step.ended == step.timed_out) return std::nullopt;
-  const auto& written = journal_.schemas.at(step.value.schema);
-  const auto& bytes = rows_.answer_of(position);
-  if (written == type.schema) return bytes;
-  const auto how = codec::conversion::between(written, type.schema, "its answer");
-  auto own = how.ok() ? (*how)(bytes) : how.status();
+bool replay::await_failure(size_t step) {
+  await_first(std::array{step});
+  note(step, interest::seen);
+  const auto& error = at(step).error;
+  if (at(step).what == step_kind::task && has_cancellation_before(at(step).ended) &&
+      (error == task_cancelled || error == task_cancelled_in_time))
+    throw_cancellation();
+  return !error.empty();
+}
+
+std::optional<std::string> replay::await(size_t step, const codec::description& type) {
+  if (await_failure(step)) throw step_failed(at(step).name, at(step).error);
+  if (at(step).ended == at(step).timed_out) return std::nullopt;
+  auto own = run_.store().convert(run_.store().answer_of(step), type.schema, "its answer");
   if (own.ok()) return *std::move(own);
-  stop(absl::StrCat("the step ", quoted_name(step.name), " cannot read ", own.status().message()));
+  stop(absl::StrCat("the step ", quoted_name(at(step).name), " cannot read ",
+                    own.status().message()));
+}
+
+// -- the end of the steps -------------------------------------------------------------------------
+
+void replay::cancel(size_t step) {
+  if (!is_at_end()) return;
+  if (run_.has_done_share()) pause({});
+  run_.cancel(step);
+}
+
+// Cancels all tasks and children, and waits for those and for the calls.
+void replay::settle() {
+  if (!is_at_end()) return;
+  for (auto step = settled_; step < reached_; ++step) cancel(step);
+  wait_until([this] {
+    while (settled_ < reached_ && (at(settled_).ended != 0 || !at(settled_).is_owned())) ++settled_;
+    return settled_ == reached_;
+  });
+}
+
+// A child that has lost is cancelled last, since another step may have joined it too. A task that
+// has outlasted a cancellation gave its answer, so that the function could name its undo step.
+void replay::finish() {
+  check_is_running();
+  for (size_t step = 0; step < reached_; ++step)
+    if (interests_[step] == interest::lost && at(step).what == step_kind::task) cancel(step);
+  for (size_t step = undone_; step < reached_; ++step) {
+    const bool is_unseen = interests_[step] == interest::none || interests_[step] == interest::won;
+    if (is_unseen && at(step).is_owned() && await_failure(step))
+      throw step_failed(at(step).name, at(step).error);
+    if (interests_[step] == interest::seen && at(step).what == step_kind::task &&
+        has_cancellation_before(at(step).ended))
+      throw_cancellation();
+  }
+  settle();
+}
+
+// A step must not take effect after the one that undoes it.
+void replay::undo() {
+  if (is_suspended_) suspend();
+  std::optional<step_failed> first_error;
+  is_undoing_ = true;
+  for (settle(); !undo_.empty(); settle()) {
+    run_undo_step(undo_.back());
+    undo_.pop_back();
+    if (const auto& step = at(reached_ - 1); !step.error.empty() && !first_error)
+      first_error.emplace(step.name, step.error);
+  }
+  is_undoing_ = false;
+  undone_ = reached_;
+  if (first_error) throw *std::move(first_error);
+}
+
+void replay::run_undo_step(const step_request& request) {
+  const auto step = begin(request);
+  while (at(step).ended == 0) {
+    if (at(step).effect == 0 && is_at_end()) run_.start(step, request);
+    park([&] { return at(step).ended != 0 || at(step).effect == 0; });
+  }
+  clock_ = std::max(clock_, at(step).ended);
 }
 
 }  // namespace troupe::entity_detail

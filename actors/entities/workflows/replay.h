@@ -1,99 +1,128 @@
 // One pass through a workflow's function, from its top. A step that the journal has gives its
-// answer again, and the first that has none ends the pass by an exception.
+// answer again. At the first that has none, the function is parked if it has a thread of its own,
+// and otherwise left by an exception.
 //
 // The function must reach the journal's steps in their order. So a new step begins only after all
 // earlier ones were found unchanged.
 #pragma once
 
+#include <chrono>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "../replica/entity_write.h"
-#include "journal_rows.h"
+#include <absl/functional/function_ref.h>
+
+#include "step_request.h"
 #include "workflow_messages.h"
 
 namespace troupe::entity_detail {
 
-struct step_request {
-  journal_step::kind what = journal_step::kind::call;
-  std::string name;
-  entity_id target = {};
-  // Of a call, task or child: the program's message, and its wrapper.
-  type_hash wrapper = 0;
-  machine_version since = {};
-  const codec::schema* schema = nullptr;
-  std::string message = {};
-  timer_delay delay = {};
-};
-
-// Sets the timer of the workflow that is being handled, and returns its id.
-uint64_t set_timer(entity_write& write, workflow_timer::purpose what, timer_delay delay);
-// The entry that such a timer gives to its run.
-std::string entry_of_timer(const shard_program& program, const entity_id& run,
-                           const workflow_timer& timer);
+class run_steps;
 
 class replay {
  public:
-  // It is no std::exception. A function that catches it anyway gets it again at each step.
+  // These are no std::exception. A function that catches one anyway gets it again at each step.
   struct suspension {};
+  struct limit_reached {
+    std::string text;
+  };
 
-  // All must outlive it.
-  replay(journal& of, journal_rows& rows, entity_write& write)
-      : journal_(of), rows_(rows), write_(write) {}
+  // A journal of release 0.7.0 may have the steps of a `catch (const std::exception&)` that has
+  // caught its cancellation.
+  enum class rules : uint8_t { current, of_0_7 };
 
-  // -- for the function --
+  // `run` must outlive it. `park` returns in a later handler, or false if the function is to be
+  // left instead.
+  replay(run_steps& run, rules by, std::function<bool()> park);
 
-  const entity_write& write() const { return write_; }
-  uint64_t version() const { return journal_.version; }
-  const journal_step& at(size_t step) const { return journal_.steps[step]; }
-  bool is_next(std::string_view name) const {
-    return reached_ < journal_.steps.size() && at(reached_).name == name;
-  }
+  // -- for the function; a step is known by its position in the journal --
 
-  // Returns the step's position in the journal.
+  const std::string& key() const;
+  uint64_t version() const;
+  const journal_step& at(size_t step) const;
+  bool is_next(std::string_view name) const;
+
   size_t begin(step_request request);
-  // The same for a step whose answer is `value`, unless it has one already.
-  size_t record(std::string name, const codec::description& type, std::string value);
+  // These two begin a step that has its answer at once.
+  size_t record_time(std::string name);
+  size_t record_random(std::string name);
+  void detach(size_t step);
   // Returns the position among `steps` of the one that has ended first.
   size_t await_first(std::span<const size_t> steps);
-  bool await_failure(size_t position);
+  void await_all(std::span<const size_t> steps);
+  bool await_failure(size_t step);
   // Waits for the step, and throws its error. Nothing if it has timed out.
-  std::optional<std::string> await(size_t position, const codec::description& type);
+  std::optional<std::string> await(size_t step, const codec::description& type);
   // The journal gets its name, so that no release drops it unnoticed.
   void add_undo(step_request request);
-  // Runs those steps, the last one first, and then throws the first error among them.
+  // Ends the steps that are under way, and runs the undo steps, the last one first. Then it throws
+  // the error of the first that an operator has given up.
   void undo();
-  [[noreturn]] void restart();
+  // The function has returned. Waits for its steps, and throws an error that it has not seen.
+  void finish();
+  [[noreturn]] void restart(std::string input);
   // The function does not fit the journal.
   [[noreturn]] void stop(std::string why);
+
+  // -- while it is parked --
+
+  bool may_go_on() const { return (*awaited_)(); }
 
   // -- after it --
 
   bool is_suspended() const { return is_suspended_; }
-  bool restarts() const { return restarts_; }
+  std::optional<std::string>& next_input() { return next_input_; }
   bool has_thrown_cancellation() const { return has_thrown_cancellation_; }
   // Empty if the function has reached all steps of the journal, and each was as before.
   std::string difference() const;
 
  private:
-  [[noreturn]] void suspend();
-  [[noreturn]] void throw_cancellation();
-  bool has_cancellation_before(uint64_t event) const;
-  void settle(size_t count);
-  void start(journal_step& step, const step_request& request);
-  std::vector<journal_message>::iterator message_for(const journal_step& step);
-  uint64_t end_of(const journal_step& step);
+  using condition = absl::FunctionRef<bool()>;
+  // What the function has shown of its interest in the end of a step. Each value outweighs the
+  // earlier ones.
+  enum class interest : uint8_t { none, lost, won, seen };
 
-  journal& journal_;
-  journal_rows& rows_;
-  entity_write& write_;
-  size_t reached_ = 0;                                 // steps
-  std::vector<std::pair<step_request, size_t>> undo_;  // each with the number of steps before it
-  std::string difference_;
-  bool is_suspended_ = false, is_undoing_ = false, restarts_ = false;
-  bool has_thrown_cancellation_ = false;
+  bool is_at_end() const;
+  void check_is_running();
+  [[noreturn]] void suspend();
+  void park(condition until);
+  void wait_until(condition holds);
+  void pause(timer_delay delay);
+
+  bool has_cancellation_before(uint64_t event) const;
+  [[noreturn]] void throw_cancellation();
+
+  std::string limit_for(const step_request& request) const;
+  void add_step(const step_request& request, uint64_t hash);
+  void check_is_unchanged(const step_request& request, uint64_t hash);
+  size_t record(std::string name, const codec::description& type,
+                absl::FunctionRef<std::string()> make);
+
+  uint64_t end_of(const journal_step& step) const;
+  void note(size_t step, interest shown);
+  void cancel(size_t step);
+  void settle();
+  void run_undo_step(const step_request& request);
+
+  run_steps& run_;
+  const rules rules_;
+  const journal& journal_;
+  const std::function<bool()> park_;
+  const condition* awaited_ = nullptr;
+  size_t reached_ = 0;  // steps
+  size_t settled_ = 0;  // so many of the first steps are not under way
+  size_t undone_ = 0;   // so many had begun before the last undo()
+  // The last event that the function has learnt of. A new step counts as begun then, so a pause
+  // between two steps gives a cancellation no further place to interrupt.
+  uint64_t clock_ = 0;
+  std::vector<interest> interests_;  // for each step that it has reached
+  std::vector<step_request> undo_;
+  std::string difference_, limit_;
+  std::optional<std::string> next_input_;
+  bool is_suspended_ = false, is_undoing_ = false, has_thrown_cancellation_ = false;
 };
 
 }  // namespace troupe::entity_detail

@@ -20,7 +20,7 @@ struct workflow_result {
 struct cancel_workflow {
   static constexpr std::string_view log_name = "troupe::cancel";
   static constexpr bool allows_missing_fields = true;
-  // Ends a run that is stopped or full, without undoing anything.
+  // Ends a run that is stopped, without undoing anything. `ctl abandon` does that for any run.
   bool abandon = false;
 
   friend auto inspect(auto& f, cancel_workflow& m) { return TROUPE_FIELDS(f, m.abandon); }
@@ -29,8 +29,9 @@ struct cancel_workflow {
 // A call, task or other workflow has ended with an error.
 class step_failed : public std::runtime_error {
  public:
+  // A run keeps only the beginning of its error, so a long name is cut.
   step_failed(const std::string& step, std::string error)
-      : std::runtime_error("the step '" + step + "' has failed: " + error),
+      : std::runtime_error("the step '" + step.substr(0, 128) + "' has failed: " + error),
         error_(std::move(error)) {}
 
   // As its handler or worker has worded it.
@@ -40,25 +41,41 @@ class step_failed : public std::runtime_error {
   std::string error_;
 };
 
-class workflow_cancelled : public std::runtime_error {
+// It is no std::exception, so that a loop that tries again after any error does not catch it.
+class workflow_cancelled {
  public:
-  workflow_cancelled() : std::runtime_error("the run was cancelled") {}
+  static const char* what() { return "the run was cancelled"; }
 };
 
 namespace entity_detail {
 
-// From a workflow to each one that has started it.
+// From a run to each one that waits for it, or with one of the flags in the other direction.
 struct run_ended {
   static constexpr std::string_view log_name = "troupe::run_ended";
-  std::string schema, result, error;
+  std::string schema = {}, result = {}, error = {};
+  // The journal_step::request_hash of the steps that it answers. Before cluster version 7 it is 0.
+  uint64_t request_hash = 0;
+  // The sender no longer wants the result. It still gets one run_ended.
+  bool withdraws = false;
+  bool detaches = false;  // no withdrawal cancels the run from now on
 
   friend auto inspect(auto& f, run_ended& m) {
-    return TROUPE_FIELDS(f, m.schema, m.result, m.error);
+    return TROUPE_FIELDS(f, m.schema, m.result, m.error, m.request_hash, m.withdraws, m.detaches);
   }
 };
 
 struct workflow_timer {
-  enum class purpose : uint8_t { step = 0, resume = 1, erase = 2 };
+  enum class purpose : uint8_t {
+    step = 0,
+    resume = 1,
+    erase = 2,
+    undo_alarm = 3,
+    // The others are notices from the leader, and are never set.
+    abandon = 4,
+    retry_undo = 5,
+    timer_dropped = 6,   // an operator has dropped the timer `id`
+    attempt_failed = 7,  // the task `id` has failed, and gets another attempt
+  };
   static constexpr std::string_view log_name = "troupe::wake";
   purpose what = purpose::step;
   uint64_t id = 0;

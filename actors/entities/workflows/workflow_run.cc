@@ -1,303 +1,443 @@
 #include "actors/entities/workflows/workflow_run.h"
 
-#include <algorithm>
-#include <chrono>
-#include <new>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/command_format.h"
-#include "actors/entities/replica/agenda_index.h"
 #include "actors/entities/replica/shard_draft.h"
-#include "actors/programs/served_clock.h"
+#include "actors/entities/workflows/function_pass.h"
+#include "actors/entities/workflows/result_retention.h"
+#include "actors/entities/workflows/run_entries.h"
+#include "actors/entities/workflows/run_inbox.h"
+#include "actors/entities/workflows/run_limits.h"
+#include "actors/entities/workflows/run_waiters.h"
+#include "actors/protocol/messages/errors.h"
 #include "actors/protocol/messages/http_error.h"
-#include "actors/runtime/compat/errors.h"
+#include "actors/types/value_hash.h"
 
 namespace troupe::entity_detail {
 namespace {
+
+using item_kind = journal_item::kind;
+constexpr char abandoned_run[] = "the run was abandoned";
 
 caf::error error_with_status(int status, const std::string& text) {
   return http_error(status, text);  // NOLINT(cppcoreguidelines-slicing): it is returned, not thrown
 }
 
-caf::error check_exists(const journal& j) {
-  return j.phase == run_phase::none ? error_with_status(404, "there is no such run") : caf::error();
+caf::error no_such_run() { return error_with_status(404, "there is no such run"); }
+
+// Only a member with an older program may be unable to read a value.
+caf::expected<std::string> value_of_run(const run_store& store, item_kind which,
+                                        const codec::description& type) {
+  auto found = store.get(which, type.schema);
+  if (!found.ok()) return rollout_error(absl::StrCat("the run has ", found.status().message()));
+  if (!*found) return make_error(raft_errc::invalid, "a row of the run is missing");
+  return **std::move(found);
+}
+
+// What the leader keeps of a long run between its events, so that an event costs no replay.
+struct live_run final : entity_cache::value {
+  static constexpr size_t min_steps = 64;
+
+  explicit live_run(entity_write& write) : steps(write) {}
+  size_t bytes() const { return steps.size() * 2 * sizeof(journal_step); }
+
+  run_steps steps;
+  std::optional<function_pass> pass;  // while it is parked
+};
+
+std::unique_ptr<live_run> load_run(entity_write& write) {
+  auto* cache = write.shard().cache();
+  auto kept = cache != nullptr ? cache->take(write.self(), write.state()) : nullptr;
+  if (!kept) return std::make_unique<live_run>(write);
+  std::unique_ptr<live_run> run(&dynamic_cast<live_run&>(*kept.release()));
+  run->steps.attach(write);
+  return run;
+}
+
+class run_event {
+ public:
+  run_event(entity_write& write, const workflow_type& type)
+      : write_(write), type_(type), live_(load_run(write)) {
+    write_.set_accepted_work(journal_.phase != run_phase::none);
+  }
+
+  // An event that fails has not changed a run that is open.
+  caf::expected<void> finish(caf::error why) && {
+    if (journal_.phase == run_phase::none) return why ? why : caf::expected<void>();
+    auto state = why ? write_.state().value() : store_.save();
+    if (!why) write_.finish(state);
+    if (const auto bytes = live_->bytes(); is_worth_keeping())
+      write_.shard().cache()->keep(write_.self(), std::move(state), std::move(live_), bytes,
+                                   write_.now());
+    return why ? why : caf::expected<void>();
+  }
+
+  // -- callers --
+
+  // A start among the requests of an old log was refused, since the replicas would have differed.
+  caf::error on_start(std::string_view input) {
+    write_.set_accepted_work(false);
+    if (auto why = write_.check_task()) return why;
+    if (const auto why = run_limits::check("the input has", input.size()); !why.empty())
+      return error_with_status(413, why);
+    if (journal_.phase != run_phase::none) return join(input);
+    store_.set(item_kind::input, type_.input.schema, std::string(input));
+    if (is_from_run()) {
+      waiters_.add(sender());
+      journal_.starter = hash_of_sender();
+    }
+    journal_.version = write_.type_version();
+    journal_.last_event = 1;
+    advance();
+    return {};
+  }
+
+  // A run that cancels another one only needs it to have ended.
+  caf::error on_cancel(const cancel_workflow& m) {
+    if (journal_.phase == run_phase::cancelled || (!journal_.is_under_way() && is_from_run()))
+      return {};
+    if (auto why = check_is_under_way()) return why;
+    if (m.abandon && journal_.phase != run_phase::stopped)
+      return error_with_status(409, "a run that is not stopped is abandoned only by `ctl abandon`");
+    if (m.abandon)
+      abandon();
+    else
+      cancel();
+    return {};
+  }
+
+  // A message that no step takes at once is new work.
+  caf::error on_message(type_hash type, const std::string& schema, std::string_view bytes) {
+    if (auto why = check_is_under_way()) return why;
+    if (const auto why = run_limits::check("the message has", bytes.size()); !why.empty())
+      return error_with_status(413, why);
+    const auto before = inbox_.cost_of_all(type);
+    if (const auto why =
+            run_limits::check("the messages of this type that wait for the run would count",
+                              before + run_inbox::cost_of(bytes.size()), run_limits::inbox_bytes);
+        !why.empty())
+      return error_with_status(429, why);
+    inbox_.add({type, ++journal_.last_event, journal_.store(schema, std::string(bytes))});
+    advance();
+    write_.set_accepted_work(inbox_.cost_of_all(type) <= before);
+    return {};
+  }
+
+  // -- steps --
+
+  // The response of a child only says that it has started.
+  caf::error on_answer(const step_answer& answer) {
+    if (!journal_.is_under_way()) return {};
+    steps_.load();
+    const auto step = steps_.find_open(answer.effect);
+    if (!step || (steps_.at(*step).what == journal_step::kind::child && answer.value)) return {};
+    steps_.on_answer(*step, answer);
+    advance();
+    return {};
+  }
+
+  // A step that starts the same key with another input gets an error as its response instead.
+  caf::error on_child_ended(const run_ended& m) {
+    if (!journal_.is_under_way()) return {};
+    steps_.load();
+    const auto open = steps_.open_steps_of_child(sender());
+    if (open.empty()) return {};
+    const auto hash = m.request_hash != 0 ? m.request_hash : steps_.at(open.front()).request_hash;
+    const step_answer answer{0, &m.schema, m.error.empty() ? std::optional(m.result) : std::nullopt,
+                             m.error};
+    for (const auto step : open)
+      if (steps_.at(step).request_hash == hash) steps_.on_answer(step, answer);
+    advance();
+    return {};
+  }
+
+  // The last run that waits for this one cancels it. Only its starter then waits for its end, so
+  // that runs which have joined each other end too.
+  caf::error on_withdrawal() {
+    if (!journal_.is_under_way() || !waiters_.contains(sender())) return {};
+    const bool is_last = waiters_.size() == 1;
+    if (!is_last || (journal_.starter != 0 && journal_.starter != hash_of_sender())) {
+      waiters_.remove(sender());
+      send_to_run(write_, sender(), news_with_error(workflow_cancelled::what()));
+    }
+    if (is_last) cancel();
+    return {};
+  }
+
+  caf::error on_detachment() {
+    if (journal_.is_under_way()) waiters_.add(write_.self());
+    return {};
+  }
+
+  caf::error on_timer(const workflow_timer& m) {
+    using purpose = workflow_timer::purpose;
+    if (m.what == purpose::abandon) {
+      if (auto why = check_is_under_way()) return why;
+      abandon();
+    } else if (m.what == purpose::erase) {
+      erase_unless_retained(m);
+    } else if (!journal_.is_under_way()) {
+      if (m.what == purpose::resume && journal_.phase != run_phase::none) wind_up();
+    } else if (steps_.load(); m.what == purpose::undo_alarm) {
+      if (auto why = steps_.failure_of_undo(); !why.empty())
+        return make_error(raft_errc::invalid, std::move(why));
+    } else if (m.what == purpose::attempt_failed) {
+      steps_.on_failed_attempt(m.id);
+    } else if (m.what == purpose::retry_undo) {
+      if (steps_.end_pause_of_undo()) advance();
+    } else if (m.what == purpose::timer_dropped) {
+      if (steps_.give_up_undo(m.id)) advance();
+    } else {
+      if (const auto step = m.what == purpose::step ? steps_.find_open(m.id) : std::nullopt)
+        steps_.on_timer(*step);
+      advance();
+      if (m.what == purpose::resume && journal_.phase == run_phase::stopped)
+        return make_error(raft_errc::precondition_failed, journal_.error);
+    }
+    return {};
+  }
+
+ private:
+  const entity_id& sender() const { return write_.message().from; }
+  uint64_t hash_of_sender() const { return hash_of_request(sender(), 0, 0); }
+  bool is_from_run() const {
+    const auto* type = write_.program().find(sender().type);
+    return type != nullptr && type->is_workflow;
+  }
+  caf::error check_is_under_way() const {
+    if (journal_.phase == run_phase::none) return no_such_run();
+    return journal_.is_under_way() ? caf::error() : error_with_status(409, "the run has ended");
+  }
+  bool is_worth_keeping() const {
+    return journal_.phase == run_phase::open && steps_.size() >= live_run::min_steps &&
+           write_.shard().cache() != nullptr;
+  }
+  uint64_t hash_of_input(std::string_view bytes) const {
+    return codec::hash_of_value(type_.input.with_cpp_names, bytes);
+  }
+
+  // The last waiter that withdraws cancels the run. So a run that no other has started gets its own
+  // id as a sentinel among its waiters.
+  caf::error join(std::string_view input) {
+    const auto own = value_of_run(store_, item_kind::input, type_.input);
+    if (!own) return own.error();
+    if (hash_of_input(*own) != hash_of_input(input))
+      return error_with_status(409, "this key has a run with another input");
+    if (!is_from_run() || waiters_.contains(sender())) return {};
+    if (!journal_.is_under_way()) {
+      send_to_run(write_, sender(), news_of_end());
+      return {};
+    }
+    if (const auto why = run_limits::check("the run would have", waiters_.size() + 1,
+                                           run_limits::waiters, "runs that wait for it");
+        !why.empty())
+      return error_with_status(429, why);
+    if (waiters_.size() == 0) waiters_.add(write_.self());
+    waiters_.add(sender());
+    return {};
+  }
+
+  // A task may be retried for ever, so it cannot be awaited as a call is. The function of a stopped
+  // run has learnt of no event since its last step, so the cancellation comes before those.
+  void cancel() {
+    steps_.load();
+    if (journal_.cancelled == 0) {
+      journal_.cancelled = ++journal_.last_event;
+      if (journal_.phase == run_phase::stopped && steps_.size() != 0)
+        journal_.cancelled = steps_.at(steps_.size() - 1).begun + 1;
+      for (size_t step = 0; step < steps_.size(); ++step)
+        if (steps_.at(step).what == journal_step::kind::task && !steps_.at(step).is_undo)
+          steps_.cancel(step);
+    }
+    advance();
+  }
+
+  void abandon() {
+    live_->pass.reset();
+    if (journal_.cancelled == 0) journal_.cancelled = ++journal_.last_event;
+    end(run_failure{run_phase::cancelled, abandoned_run, 410});
+  }
+
+  // -- the function --
+
+  void advance() {
+    auto& pass = live_->pass;
+    if (pass && !pass->steps().may_go_on()) return;
+    steps_.load();
+    steps_.cancel_resume_timer();
+    journal_.phase = run_phase::open;
+    journal_.error.clear();
+    if (pass)
+      pass->go_on();
+    else
+      begin_pass(replay::rules::current);
+    if (pass->steps().has_thrown_cancellation() && !pass->steps().difference().empty())
+      begin_pass(replay::rules::of_0_7);
+    if (pass->is_parked()) return;
+    conclude(*pass);
+    pass.reset();
+  }
+
+  void begin_pass(replay::rules by) {
+    const bool wants_thread =
+        is_worth_keeping() && write_.shard().cache()->make_room(live_->bytes(), write_.now());
+    live_->pass.emplace(steps_, type_, by, wants_thread).go_on();
+  }
+
+  void conclude(function_pass& pass) {
+    auto& failure = pass.failure();
+    if (const auto difference = pass.steps().difference(); !difference.empty()) {
+      journal_.phase = run_phase::stopped;
+      journal_.error = "the run is stopped, since its function has changed: " + difference;
+      if (failure)
+        journal_.error += ", after the error: " + failure->text.substr(0, max_error_bytes);
+      steps_.resume_after({});
+    } else if (auto& input = pass.steps().next_input()) {
+      restart(*std::move(input), pass.steps().has_thrown_cancellation());
+    } else if (!pass.steps().is_suspended()) {
+      if (!failure) store_.set(item_kind::result, type_.result.schema, std::move(pass.result()));
+      end(std::move(failure));
+    }
+  }
+
+  // The next round begins by a timer, so that rounds without a step cannot hold the shard.
+  void restart(std::string input, bool has_had_cancellation) {
+    store_.set(item_kind::restart_input, type_.input.schema, std::move(input));
+    steps_.clear();
+    journal_.version = write_.type_version();
+    if (has_had_cancellation) journal_.cancelled = 0;
+    steps_.resume_after({});
+  }
+
+  // -- the end --
+
+  void end(std::optional<run_failure> why) {
+    steps_.load();
+    steps_.cancel_timers();
+    inbox_.forget_all();
+    journal_.phase = why ? why->phase : run_phase::finished;
+    if (why) {
+      journal_.error = why->text.empty() ? "an error" : why->text.substr(0, max_error_bytes);
+      journal_.http_status = static_cast<uint16_t>(why->http_status);
+    }
+    write_.open_window(type_.retention.ms);
+    keep_result_for(write_, type_.retention.ms);
+    wind_up();
+  }
+
+  // Tells the waiters, and cancels what an abandoned run has begun. That may take several handlers.
+  void wind_up() {
+    steps_.cancel_resume_timer();
+    if (journal_.error == abandoned_run) {
+      steps_.load();
+      for (size_t step = 0; step < steps_.size() && !steps_.has_done_share(); ++step)
+        steps_.cancel(step);
+    }
+    const auto news = waiters_.size() != 0 ? news_of_end() : run_ended();
+    while (!steps_.has_done_share()) {
+      const auto waiter = waiters_.take();
+      if (!waiter) return;
+      if (*waiter != write_.self()) send_to_run(write_, *waiter, news);
+      steps_.count_work(news.result.size());
+    }
+    steps_.resume_after({});
+  }
+
+  run_ended news_with_error(std::string error) const {
+    run_ended news{.error = std::move(error)};
+    if (!write_.shard().store().has_large_runs()) return news;
+    if (const auto input = value_of_run(store_, item_kind::input, type_.input))
+      news.request_hash = hash_of_start(write_.program(), write_.self(), hash_of_input(*input));
+    return news;
+  }
+
+  run_ended news_of_end() const {
+    auto news = news_with_error(journal_.error);
+    if (journal_.phase != run_phase::finished) return news;
+    auto result = value_of_run(store_, item_kind::result, type_.result);
+    if (!result) write_.rows().refuse(result.error());
+    news.schema = type_.result.schema;
+    news.result = *std::move(result);
+    return news;
+  }
+
+  // The run stays until it has told its waiters.
+  void erase_unless_retained(const workflow_timer& erase) {
+    constexpr uint64_t wind_up_ms = 1000;
+    if (const auto left = retention_left(write_, erase, type_.retention.ms); left != 0)
+      keep_result_for(write_, left);
+    else if (write_.shard().has_timer(write_.self(), journal_.resume_timer))
+      keep_result_for(write_, wind_up_ms);
+    else
+      write_.erase();
+  }
+
+  entity_write& write_;
+  const workflow_type& type_;
+  std::unique_ptr<live_run> live_;
+  run_steps& steps_ = live_->steps;
+  run_store& store_ = steps_.store();
+  journal& journal_ = store_.head();
+  run_inbox inbox_{store_};
+  run_waiters waiters_{store_};
+};
+
+template <auto on_event>
+caf::expected<void> handle_event(entity_write& write, const workflow_type& type,
+                                 const auto&... arguments) {
+  run_event event(write, type);
+  auto why = (event.*on_event)(arguments...);
+  return std::move(event).finish(std::move(why));
 }
 
 }  // namespace
 
-caf::error error_of_run(const journal& j) {
-  if (auto why = check_exists(j)) return why;
-  if (j.is_under_way()) return open_run_error();
-  return j.phase == run_phase::finished ? caf::error() : error_with_status(j.http_status, j.error);
+caf::expected<void> start_run(entity_write& write, const workflow_type& type) {
+  return handle_event<&run_event::on_start>(write, type, write.message().wrapped());
 }
 
-// -- events ---------------------------------------------------------------------------------------
-
-// A start among the requests of an old log was refused, since the replicas would have differed.
-caf::error workflow_run::on_start(bool has_same_input) {
-  if (auto why = write_.check_task()) return why;
-  if (!has_same_input) return error_with_status(409, "this key has a run with another input");
-  if (const auto* sender = write_.program().find(write_.sender_type());
-      sender != nullptr && sender->is_workflow)
-    journal_.parents.insert({write_.sender_type(), write_.sender()});
-  if (journal_.phase == run_phase::none) {
-    journal_.version = write_.type_version();
-    journal_.last_event = 1;
-    advance();
-  } else if (!journal_.is_under_way()) {
-    tell_parents();
-  }
-  return {};
+caf::expected<void> cancel_run(entity_write& write, const workflow_type& type,
+                               const cancel_workflow& m) {
+  return handle_event<&run_event::on_cancel>(write, type, m);
 }
 
-caf::error workflow_run::check_is_under_way() const {
-  if (auto why = check_exists(journal_)) return why;
-  return journal_.is_under_way() ? caf::error() : error_with_status(409, "the run has ended");
+caf::expected<void> give_message_to_run(entity_write& write, const workflow_type& type,
+                                        type_hash message, const std::string& schema) {
+  return handle_event<&run_event::on_message>(write, type, message, schema,
+                                              write.message().wrapped());
 }
 
-// A task may be retried for ever, so it cannot be awaited as a call is.
-caf::error workflow_run::on_cancel(const cancel_workflow& m) {
-  if (journal_.phase == run_phase::cancelled) return {};
-  if (auto why = check_is_under_way()) return why;
-  if (m.abandon && journal_.phase != run_phase::stopped && !is_full())
-    return error_with_status(409, "only a run that is stopped or full can be abandoned");
-  if (journal_.cancelled == 0) {
-    journal_.cancelled = ++journal_.last_event;
-    for (const auto& step : journal_.steps)
-      if (step.what == journal_step::kind::task && !step.is_undo) write_.cancel(step.effect);
-  }
-  if (m.abandon)
-    end(failure{run_phase::cancelled, "the run was abandoned", 410});
+void give_answer_to_run(entity_write& write, const workflow_type& type, const step_answer& answer) {
+  if (!write.is_for_earlier_entity())
+    static_cast<void>(handle_event<&run_event::on_answer>(write, type, answer));
+}
+
+void tell_run_of_other(entity_write& write, const workflow_type& type, const run_ended& m) {
+  if (m.withdraws)
+    static_cast<void>(handle_event<&run_event::on_withdrawal>(write, type));
+  else if (m.detaches)
+    static_cast<void>(handle_event<&run_event::on_detachment>(write, type));
   else
-    advance();
-  return {};
+    static_cast<void>(handle_event<&run_event::on_child_ended>(write, type, m));
 }
 
-// The bound leaves the journal room to go on.
-caf::error workflow_run::on_message(type_hash type, const std::string& schema, std::string bytes) {
-  constexpr size_t overhead = 16;
-  if (auto why = check_is_under_way()) return why;
-  auto total = bytes.size() + overhead;
-  if (total > max_inbox_bytes)
-    return error_with_status(
-        413, absl::StrCat("a message has at most ", max_inbox_bytes - overhead, " bytes"));
-  for (const auto& m : journal_.inbox) total += m.value.bytes.size() + overhead;
-  if (total > max_inbox_bytes) return error_with_status(429, "too many messages wait for this run");
-  journal_.inbox.push_back({type, ++journal_.last_event, journal_.store(schema, std::move(bytes))});
-  advance();
-  return {};
+caf::expected<void> wake_run(entity_write& write, const workflow_type& type,
+                             const workflow_timer& m) {
+  return handle_event<&run_event::on_timer>(write, type, m);
 }
 
-// Null for the effect of an earlier run of this key, or of one before a restart.
-journal_step* workflow_run::open_step(uint64_t effect) {
-  const auto step = std::ranges::find(journal_.steps, effect, &journal_step::effect);
-  return step != journal_.steps.end() && step->ended == 0 ? &*step : nullptr;
-}
-
-bool workflow_run::has_room_for(size_t answer) const {
-  if (answer > journal_rows::max_answer_in_step)
-    return answer <= journal_rows::max_answer_bytes &&
-           journal_.row_bytes + answer <= journal_rows::full_bytes;
-  const auto& stored = write_.state();
-  return (stored ? stored->size() : 0) + answer <= full_state_bytes;
-}
-
-bool workflow_run::is_full() const {
-  return !has_room_for(0) || journal_.row_bytes > journal_rows::full_bytes;
-}
-
-void workflow_run::end_step(journal_step& step, const step_answer& answer) {
-  constexpr size_t always_kept = 16;
-  step.ended = ++journal_.last_event;
-  if (!answer.value)
-    step.error = answer.error.empty() ? "an error" : answer.error.substr(0, max_error_bytes);
-  else if (answer.value->size() > always_kept && !has_room_for(answer.value->size()))
-    step.error = "it was handled, but the run has no room for its answer";
-  else
-    step.value = journal_.store(*answer.schema, *answer.value);
-}
-
-// The response of a child only says that it has started.
-caf::error workflow_run::on_answer(const step_answer& answer) {
-  auto* step = open_step(answer.effect);
-  if (step == nullptr || (step->what == journal_step::kind::child && answer.value)) return {};
-  end_step(*step, answer);
-  if (journal_.is_under_way()) advance();
-  return {};
-}
-
-// A step that starts the same key with another input gets an error as its response instead.
-caf::error workflow_run::on_child_ended(const run_ended& m) {
-  const entity_id child{write_.sender_type(), write_.sender()};
-  const step_answer answer{0, &m.schema, m.error.empty() ? std::optional(m.result) : std::nullopt,
-                           m.error};
-  std::optional<uint64_t> input;
-  for (auto& step : journal_.steps) {
-    if (step.what != journal_step::kind::child || step.target != child || step.ended != 0) continue;
-    input = input.value_or(step.request_hash);
-    if (step.request_hash == input) end_step(step, answer);
-  }
-  if (input && journal_.is_under_way()) advance();
-  return {};
-}
-
-caf::error workflow_run::on_timer(const workflow_timer& m) {
-  using purpose = workflow_timer::purpose;
-  if (m.what == purpose::erase) erase_unless_retained(m);
-  if (m.what == purpose::erase || !journal_.is_under_way()) return {};
-  if (auto* step = m.what == purpose::step ? open_step(m.id) : nullptr) {
-    step->timed_out = ++journal_.last_event;
-    if (step->what == journal_step::kind::sleep) step->ended = step->timed_out;
-  }
-  advance();
-  if (m.what == purpose::step || journal_.phase != run_phase::stopped) return {};
-  return make_error(raft_errc::precondition_failed, journal_.error);
-}
-
-// -- the function ---------------------------------------------------------------------------------
-
-void workflow_run::advance() {
-  cancel_resume_timer();
-  journal_.phase = run_phase::open;
-  journal_.error.clear();
-  replay pass(journal_, rows_, write_);
-  auto failed = call_and_undo(pass);
-  if (const auto difference = pass.difference(); !difference.empty()) {
-    journal_.phase = run_phase::stopped;
-    journal_.error = "the run is stopped, since its function has changed: " + difference;
-    if (failed) journal_.error += ", after the error: " + failed->text.substr(0, max_error_bytes);
-    journal_.resume_timer = set_timer(write_, workflow_timer::purpose::resume, {});
-  } else if (pass.restarts()) {
-    restart(pass);
-  } else if (!pass.is_suspended()) {
-    end(std::move(failed));
-  }
-}
-
-std::optional<workflow_run::failure> workflow_run::call_and_undo(replay& pass) {
-  std::optional<failure> failed;
-  try {
-    typed_.call(pass);
-  } catch (const replay::suspension&) {
-    return std::nullopt;
-  } catch (...) {
-    failed = failure_of_exception();
-  }
-  try {
-    if (failed) pass.undo();
-  } catch (const replay::suspension&) {
-    return failed;
-  } catch (const step_failed& e) {
-    absl::StrAppend(&failed.value().text, "; and while undoing, ", e.what());
-    log_failure(write_.self().key, "could not undo a step of its run", e.what());
-  }
-  return failed;
-}
-
-// A lack of memory and a failure of the disk are no verdict of the function, so they fail the
-// write, which is repeated.
-workflow_run::failure workflow_run::failure_of_exception() try {
-  throw;
-} catch (const std::bad_alloc&) {
-  throw;
-} catch (const machine_storage_failure&) {
-  throw;
-} catch (const workflow_cancelled& e) {
-  return {run_phase::cancelled, e.what(), 410};
-} catch (const caf::error& e) {  // before std::exception, since an http_error is both
-  const auto status = http_status_in(e);
-  if (status == 0) return {.text = to_text(e)};
-  // 404 means that there is no such run.
-  return {.text = compat::to_plain(e).text, .http_status = status == 404 ? 422 : status};
-} catch (const std::exception& e) {
-  return {.text = e.what()};
-} catch (...) {
-  return {.text = "an exception that is no std::exception"};
-}
-
-void workflow_run::cancel_resume_timer() {
-  if (journal_.resume_timer != 0) write_.cancel(std::exchange(journal_.resume_timer, 0));
-}
-
-void workflow_run::cancel_timers() {
-  cancel_resume_timer();
-  for (const auto& step : journal_.steps)
-    if (step.has_timer()) write_.cancel(step.effect);
-}
-
-// The next round begins by a timer, so that rounds without a step cannot hold the shard.
-void workflow_run::restart(const replay& pass) {
-  typed_.keep_ending();
-  cancel_timers();
-  rows_.clear_steps();
-  journal_.version = write_.type_version();
-  if (pass.has_thrown_cancellation()) journal_.cancelled = 0;
-  journal_.resume_timer = set_timer(write_, workflow_timer::purpose::resume, {});
-}
-
-void workflow_run::end(std::optional<failure> why) {
-  if (!why) typed_.keep_ending();
-  cancel_timers();
-  journal_.inbox.clear();
-  journal_.phase = why ? why->phase : run_phase::finished;
-  if (why) {
-    journal_.error = why->text.empty() ? "an error" : why->text.substr(0, max_error_bytes);
-    journal_.http_status = static_cast<uint16_t>(why->http_status);
-  }
-  const auto retention_ms = typed_.retention().ms;
-  write_.open_window(retention_ms);
-  keep_result_for(retention_ms);
-  tell_parents();
-}
-
-void workflow_run::tell_parents() {
-  for (const auto& parent : std::exchange(journal_.parents, {})) {
-    const auto& name = write_.program().at(parent.type).name;
-    const auto wrapper = id_of_name(absl::StrCat(name, "/", std::string(run_ended::log_name)));
-    if (!write_.program().messages().contains(wrapper)) continue;  // that type was dropped
-    std::string entry;
-    begin_entry(wrapper, {}, entry);
-    entry += prefix_of_request(parent.key, write_.self());
-    codec::append(entry,
-                  journal_.error.empty() ? typed_.result() : run_ended{.error = journal_.error});
-    write_.add_call(parent, std::move(entry), /*is_readable=*/true);
-  }
-}
-
-// -- the retention --------------------------------------------------------------------------------
-//
-// Timers follow log time, and the retention served time. So after an outage the timer comes too
-// early, and is set again for the rest.
-
-void workflow_run::keep_result_for(uint64_t ms) {
-  workflow_timer erase{workflow_timer::purpose::erase, write_.next_id()};
-  if (const auto& clock = write_.shard().store().clock(); clock.has_begun())
-    erase.kept_until = clock.at(write_.now()).value + ms;
-  write_.add_timer(timer_delay::of(std::chrono::milliseconds(ms)),
-                   entry_of_timer(write_.program(), write_.self(), erase), /*is_readable=*/true);
-}
-
-// A timer from before the clock began was set while served time was log time. If it is far overdue,
-// there may have been an outage that no clock has measured, so the retention begins anew.
-uint64_t workflow_run::retention_left(const workflow_timer& erase) const {
-  constexpr uint64_t far_overdue_ms = 60'000;
-  const auto& store = write_.shard().store();
-  const uint64_t whole = typed_.retention().ms, now = store.clock().at(write_.now()).value;
-  const auto left_until = [&](uint64_t end) { return std::min(std::max(end, now) - now, whole); };
-  if (erase.kept_until) return left_until(*erase.kept_until);
-  const auto& pending = store.content().index.pending;
-  const auto timer = pending.find({write_.self(), erase.id});
-  if (timer == pending.end()) return 0;  // an import has given it another id
-  const uint64_t due = store.asked().timers().all().at(timer->second).first;
-  return write_.now().value > due + far_overdue_ms ? whole : left_until(due);
-}
-
-void workflow_run::erase_unless_retained(const workflow_timer& erase) {
-  if (const auto left = retention_left(erase); left != 0)
-    keep_result_for(left);
-  else
-    write_.erase();
+caf::expected<std::string> result_of_run(const entity_write& read, const workflow_type& type) {
+  const auto phase = read.state() ? phase_in(*read.state()) : run_phase::none;
+  if (phase == run_phase::none) return no_such_run();
+  if (phase == run_phase::open || phase == run_phase::stopped) return open_run_error();
+  run_store store(read.program().at(read.self().type), *read.state());
+  if (phase != run_phase::finished)
+    return error_with_status(store.head().http_status, store.head().error);
+  store.attach(read.shard(), read.rows());
+  return value_of_run(store, item_kind::result, type.result);
 }
 
 }  // namespace troupe::entity_detail

@@ -60,7 +60,7 @@ void courier::advance() {
   if (!std::exchange(is_about_to_ask_, true)) send(this, wake{});
 }
 
-// The wait needs no deadline: it ends with the leadership, as this actor does.
+// The wait needs no deadline: a courier does not outlive its leadership for long.
 void courier::ask_for_work() {
   is_about_to_ask_ = false;
   if (clock().now() < next_query_) return alarm_.set_by(this, next_query_);

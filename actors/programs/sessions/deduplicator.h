@@ -50,6 +50,9 @@ class deduplicator final : public machine, public wrapper_hooks {
   void set_membership(const log_id& at, const core::membership& members) override {
     inner_->set_membership(at, members);
   }
+  bool has_no_news(std::string_view question, std::string_view result) const override {
+    return inner_hooks_.has_no_news(question, result);
+  }
   void set_leader(leader_id leader, bool follows_outage) override {
     if (reached_ >= held_) inner_hooks_.set_leader(leader, follows_outage);
   }

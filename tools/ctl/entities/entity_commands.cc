@@ -37,10 +37,23 @@ command_result show_entity(const std::string& type, const std::string& key, shar
   return print_result(chosen, report.dump(chosen.json ? -1 : 2) + "\n");
 }
 
-absl::StatusOr<action> parse_entity(words args) {
+template <auto run>
+absl::StatusOr<action> parse_type_and_key(words args) {
   if (const auto why = entity_detail::check_key(args[1]))
     return absl::InvalidArgumentError(compat::to_plain(why).text);
-  return at_shards(std::bind_front(show_entity, args[0], args[1]));
+  return at_shards(std::bind_front(run, args[0], args[1]));
+}
+
+command_result abandon_run(const std::string& type, const std::string& key, shard_set& shards,
+                           const choices& chosen) {
+  TROUPE_TRY(
+      shards
+          .ask<uint64_t>(shards.shard_of(key),
+                         {entity_detail::for_shard(entity_detail::shard_request::abandon_run),
+                          codec::encode(std::pair(type, key))})
+          .status());
+  return print_result(chosen, {{"abandoned", 1}},
+                      "the run is abandoned, and undoes nothing more\n");
 }
 
 command_result count_entities(shard_set& shards, const choices& chosen) {
@@ -166,13 +179,15 @@ absl::StatusOr<action> parse_fail_task(words args) {
 
 std::span<const command> entity_commands() {
   static constexpr command all[] = {
-      {"entity TYPE KEY", parse_entity,
+      {"entity TYPE KEY", parse_type_and_key<show_entity>,
        "prints an entity's state, timers, calls and tasks as JSON"},
       {"entities [WORD]...", parse_entities,
        "counts them; or list [TYPE], export FILE, import FILE, freeze, thaw"},
       {"tasks", just_at_shards<list_tasks>, "lists the entities' pending tasks"},
       {"retry-tasks", just_at_shards<retry_tasks>, "ends their backoffs"},
       {"fail-task TASK", parse_fail_task, "answers the task with that id with an error"},
+      {"abandon TYPE KEY", parse_type_and_key<abandon_run>,
+       "ends that run of a workflow, and undoes nothing"},
   };
   return all;
 }

@@ -10,6 +10,7 @@
 //   payments
 //   --backlogs                                    with entities whose handlers take time
 //   --workflows                                   with workflows, and callers that wait
+//   --sagas                                       with random workflows
 //   --redis                                       with Redis clients
 //   --bank                                        with a replicated actor and its callers
 //   --releases                                    with several releases of such an actor
@@ -27,6 +28,7 @@
 #include "testing/bank/orders.h"
 #include "testing/bank/payments.h"
 #include "testing/bank/releases.h"
+#include "testing/bank/sagas.h"
 #include "testing/bank/transfers.h"
 #include "testing/bank/wallet_payments.h"
 #include "testing/redis/visitors.h"
@@ -49,7 +51,8 @@ int main(int argc, char** argv) {
       {"--transfers", troupe::sim::bank_transfers},  {"--entities", troupe::sim::entity_payments},
       {"--locks", troupe::sim::lock_users},          {"--releases", troupe::sim::program_releases},
       {"--edits", troupe::sim::edited_releases},     {"--backlogs", troupe::sim::entity_backlogs},
-      {"--workflows", troupe::sim::workflow_orders}, {"--wallets", troupe::sim::wallet_payments}};
+      {"--workflows", troupe::sim::workflow_orders}, {"--wallets", troupe::sim::wallet_payments},
+      {"--sagas", troupe::sim::random_sagas}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {
@@ -74,7 +77,7 @@ int main(int argc, char** argv) {
           stderr,
           "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
           "[--hosts | --managed] [--machines_on_disk | --redis | --bank | --transfers | --locks | "
-          "--entities | --backlogs | --workflows | --releases | --edits] "
+          "--entities | --backlogs | --workflows | --sagas | --releases | --edits] "
           "[--verbose]\n",
           argv[0]);
       return 2;

@@ -24,6 +24,7 @@ from testing.api import hosts
 from testing.process import ctl, nodes, programs
 
 SHOP, NEXT_SHOP = 'tools/examples/shop', 'testing/api/next_shop'
+OLDER = os.environ.get('TROUPE_OLDER', '')  # a directory with the last release's `shop`
 STOCK = {'tea': 100_000, 'cup': 100_000, 'pot': 5}
 SEED = int(os.environ.get('TROUPE_SEED', random.randrange(1 << 30)))
 
@@ -72,7 +73,7 @@ class PaymentHandler(http.server.BaseHTTPRequestHandler):
 
 
 class ShopTest(unittest.TestCase):
-    def make(self, count, *flags):
+    def make(self, count, *flags, program=SHOP):
         print(f'to replay the choices: --test_env=TROUPE_SEED={SEED}')
         self.payments, port = Payments(self), nodes.free_ports(count)
         join = ','.join(f'127.0.0.1:{port + i}' for i in range(count))
@@ -80,12 +81,12 @@ class ShopTest(unittest.TestCase):
             hosts.Host(self, '', i + 1, port + i, f'--troupe.address=127.0.0.1:{port + i}',
                        f'--troupe.join={join}', f'--troupe.expect-hosts={count}',
                        f'--payment-url=http://127.0.0.1:{self.payments.server_port}', *flags,
-                       program=SHOP) for i in range(count)]
+                       program=program) for i in range(count)]
         for host in self.cluster:
             host.command.remove(f'--troupe.id={host.number}')
 
-    def start(self, count, *flags):
-        self.make(count, *flags)
+    def start(self, count, *flags, program=SHOP):
+        self.make(count, *flags, program=program)
         for host in self.cluster:
             host.start()
         for item, amount in STOCK.items():
@@ -132,23 +133,37 @@ class ShopTest(unittest.TestCase):
             self.assertEqual(self.insist(f'/order/{key}/view'), status)
             orders[key] = items
 
+    @contextlib.contextmanager
+    def customers(self):
+        """Yields the orders that have ended, while six customers keep ordering."""
+        orders, stopped = {}, threading.Event()
+        with futures.ThreadPoolExecutor(6) as pool:
+            customers = [pool.submit(self.keep_ordering, n, orders, stopped) for n in range(6)]
+            try:
+                yield orders
+            finally:
+                stopped.set()
+                for customer in customers:
+                    customer.result()
+
+    def await_orders(self, orders):
+        goal = len(orders) + 8
+        nodes.await_until('orders', lambda: len(orders) >= goal, 180)
+
     def cause_faults(self, reader, orders):
-        def await_orders():
-            goal = len(orders) + 8
-            nodes.await_until('orders', lambda: len(orders) >= goal, 180)
         killed, paused, replaced = self.cluster
-        await_orders()
+        self.await_orders(orders)
         self.payments.failure_rate = 0.6
         killed.kill()
         reader.kill()
-        await_orders()
+        self.await_orders(orders)
         self.payments.failure_rate = 0.2
         killed.command[3] = NEXT_SHOP
         killed.start().await_api()
         reader.start()
         for stopped in reader, paused:
             stopped.process.send_signal(signal.SIGSTOP)
-        await_orders()
+        self.await_orders(orders)
         for stopped in reader, paused:
             stopped.process.send_signal(signal.SIGCONT)
         ctl.do(killed, 'may-stop', f'127.0.0.1:{replaced.raft_port}')
@@ -156,7 +171,7 @@ class ShopTest(unittest.TestCase):
         shutil.rmtree(f'{replaced.directory}/data')
         replaced.command[3] = NEXT_SHOP
         replaced.start().await_api()
-        await_orders()
+        self.await_orders(orders)
         nodes.await_until('the replicas of the new host', lambda: ctl.run(
             killed.raft_port, 'may-stop', f'127.0.0.1:{paused.raft_port}')[0] == 0, 180)
         self.deploy(paused, NEXT_SHOP)
@@ -173,20 +188,8 @@ class ShopTest(unittest.TestCase):
             states[line['type']][line['key']] = line['state']
         return states if code == 0 and '"tasks"' not in out else None
 
-    def test_each_order_is_charged_once_or_not_at_all_and_the_read_model_ends_equal(self):
-        self.start(3)
-        database = f'{nodes.make_dir()}/orders.db'
-        reader = programs.Program(self, SHOP, *programs.NO_POLLING, f'--read-model={database}',
-                                  f'--follow=127.0.0.1:{self.cluster[0].raft_port}').start()
-        orders, stopped = {}, threading.Event()
-        with futures.ThreadPoolExecutor(6) as pool:
-            customers = [pool.submit(self.keep_ordering, n, orders, stopped) for n in range(6)]
-            try:
-                self.cause_faults(reader, orders)
-            finally:
-                stopped.set()
-                for customer in customers:
-                    customer.result()
+    def check_orders(self, orders):
+        """Returns the states, if charges and stock agree with the orders."""
         states = nodes.await_until('the last task', self.final_states, 180)
         statuses = collections.Counter(o['status'] for o in states['order'].values())
         print(statuses)
@@ -201,10 +204,40 @@ class ShopTest(unittest.TestCase):
         for item, amount in STOCK.items():
             sold = sum(items.get(item, 0) for items in paid.values())
             self.assertEqual(states['stock'][item]['available'] + sold, amount)
+        return states
+
+    def test_each_order_is_charged_once_or_not_at_all_and_the_read_model_ends_equal(self):
+        self.start(3)
+        database = f'{nodes.make_dir()}/orders.db'
+        reader = programs.Program(self, SHOP, *programs.NO_POLLING, f'--read-model={database}',
+                                  f'--follow=127.0.0.1:{self.cluster[0].raft_port}').start()
+        with self.customers() as orders:
+            self.cause_faults(reader, orders)
+        states = self.check_orders(orders)
         rows = {(key, o['status'], o['cents']) for key, o in states['order'].items()}
         with contextlib.closing(sqlite3.connect(database)) as db:
             nodes.await_until('the read model',
                               lambda: set(db.execute('SELECT * FROM orders')) == rows, 120)
+
+    @unittest.skipUnless(OLDER, 'needs TROUPE_OLDER')
+    def test_open_runs_of_the_last_release_end_through_an_upgrade_and_a_rollback(self):
+        older = f'{OLDER}/shop'
+        self.start(3, program=older)
+        first, second, third = self.cluster
+        with self.customers() as orders:
+            for host, program in ((first, SHOP), (second, SHOP), (first, older), (third, SHOP),
+                                  (first, SHOP)):
+                self.await_orders(orders)
+                # Runs that wait for the payment service stay open while their leader changes.
+                self.payments.answers.clear()
+                attempts = self.payments.attempts.total()
+                nodes.await_until('a task', lambda n=attempts: self.payments.attempts.total() > n)
+                self.deploy(host, program)
+                self.payments.answers.set()
+            self.await_orders(orders)
+            self.payments.failure_rate = 0
+        self.check_orders(orders)
+        ctl.do(first, 'check')
 
     def test_an_operator_ends_a_task_that_fails_for_ever_and_no_page_has_its_key(self):
         pages = f'127.0.0.1:{nodes.free_ports()}'
@@ -214,8 +247,9 @@ class ShopTest(unittest.TestCase):
 
         def is_reported():
             ctl.do(host, 'retry-tasks')
-            return '1 task keeps failing' in ctl.run(host.raft_port, 'health')[1]
+            return '`cancel the charge` has failed' in ctl.do(host, 'failures')
         nodes.await_until('the failing task', is_reported, 120)
+        self.assertIn('keeps failing', ctl.run(host.raft_port, 'health')[1])
         task, = json.loads(ctl.do(host, '--json', 'tasks'))['tasks']
         self.assertEqual((task['name'], task['key']), ('purchase/task/cancel_charge', 'secret-1'))
         self.assertIn(task['id'], ctl.do(host, 'entity', 'purchase', 'secret-1'))

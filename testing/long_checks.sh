@@ -16,7 +16,7 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." || exit 1
 # The larger crowd of clients needs a machine that is not busy.
 check_all() {
   tools/bazel test --config=lint //... &&
-    tools/bazel test //testing/hosting:operations_test --test_env=TROUPE_CLIENTS=2000 --test_arg=-kmany_clients
+    tools/bazel test //testing/hosting:crowd_test --test_env=TROUPE_CLIENTS=2000
 }
 
 # Builds the programs of the last release, from the history of this tree, into the folder $1.
@@ -27,8 +27,8 @@ build_last_release() (
     cd "$scratch/release" && git checkout --quiet --detach "$commit" || return
   trap '"${bazel[@]}" clean --expunge' EXIT
   "${bazel[@]}" build //tools:node //tools:ctl //testing/bank:office //testing/bank:wallets \
-    //tools/examples:hundred_shards &&
-    install -D -t "$1" bazel-bin/{tools/{node/node,ctl/ctl,examples/hundred_shards},testing/bank/{office,wallets}}
+    //tools/examples:hundred_shards //tools/examples:shop &&
+    install -D -t "$1" bazel-bin/{tools/{node/node,ctl/ctl,examples/{hundred_shards,shop}},testing/bank/{office,wallets}}
 )
 
 # Processes of the last release and of this tree in one cluster.
@@ -36,7 +36,7 @@ check_upgrade() {
   build_last_release "$scratch/older" &&
     tools/bazel test --keep_going --test_env=TROUPE_OLDER="$scratch/older" //testing/bank:office_test \
       //testing/bank:wallets_test //testing/bank:closed_port_test //testing/process:upgrade_test \
-      //testing/process:secret_test //tools/examples:hosts_upgrade_test
+      //testing/process:secret_test //tools/examples:hosts_upgrade_test //testing/api:shop_test
 }
 
 # Instrumented and unoptimised tests need several times the CPU. So fewer of them run at a time, and the
@@ -61,7 +61,7 @@ check_seeds() {
   local first=${FIRST_SEED:-$((RANDOM * 32768 + RANDOM))} seeds=${SEEDS:-2000} failed=0 kind
   tools/bazel test //testing:all_seeds_test || failed=1
   tools/bazel run //testing:simulate -- --first="$first" --seeds="$seeds" || failed=1
-  for kind in hosts managed machines_on_disk redis bank transfers entities wallets workflows locks releases; do
+  for kind in hosts managed machines_on_disk redis bank transfers entities wallets workflows sagas locks releases; do
     tools/bazel run //testing:simulate -- "--$kind" --first="$first" --seeds=$((seeds / 10)) || failed=1
   done
   return $failed

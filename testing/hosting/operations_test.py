@@ -1,7 +1,6 @@
 """Hosts of an embedding program, operated by their options, signals and pages alone."""
 
 import json
-import os
 import re
 import signal
 import socket
@@ -11,9 +10,6 @@ from testing.hosting import depots
 from testing.process import certificates, ctl, nodes
 
 GROUPS = 6
-# More than the usual limit of 1,024 open files. One process sends the heartbeats of all, so a busy
-# machine cannot keep many more connected.
-CLIENTS = int(os.environ.get('TROUPE_CLIENTS', '1200'))
 
 
 class OperationsTest(unittest.TestCase):
@@ -103,25 +99,6 @@ class OperationsTest(unittest.TestCase):
             self.assertEqual(host.terminate(), 0)
         client.await_progress(10)
         self.assertEqual(client.counts()[1], 0)
-
-    def test_a_host_serves_many_clients_refuses_more_and_has_room_for_its_peers(self):
-        # On a busy machine, so many connections need longer timeouts, and cannot all open at once.
-        first, second, _ = depots.three_hosts(self, 1, f'--troupe.max-clients={CLIENTS}',
-                                              '--troupe.election-timeout=3s')
-        crowd = depots.Client(self, first, 1).start()
-        for size in range(200, CLIENTS + 1, 200):
-            crowd.ask(f'crowd {size}')
-            nodes.await_until(f'{size} clients',
-                              lambda n=size: crowd.ask('connected') == str(n),
-                              120 * nodes.ALLOWANCE)
-        crowd.ask(f'crowd {CLIENTS + 10}')
-        nodes.await_until('a refusal',
-                          lambda: f'too many clients: the limit there is {CLIENTS}' in first.log(),
-                          60 * nodes.ALLOWANCE)
-        second.kill()
-        second.start().await_ready()
-        nodes.await_until('health', lambda: ctl.run(first.raft_port, 'health')[0] == ctl.DONE,
-                          90 * nodes.ALLOWANCE)
 
     @unittest.skipIf(nodes.ALLOWANCE > 1, 'sanitizers hold freed memory back')
     def test_connections_that_have_ended_leave_no_memory_behind(self):

@@ -1,7 +1,8 @@
-"""The README's counter.cc beside Restate, under one wrk. It needs wrk, npm, unshare and ip.
+"""The README's counter.cc and a workflow of five tasks beside Restate, under one wrk.
 
-Each has three processes with fsync, of which one may fail, and 10,000 keys. Restate's handler is
-JavaScript in a fourth process (npm/counter.js). All run in a network namespace with only loopback.
+It needs wrk, npm, unshare and ip. Each system has three processes with fsync, of which one may
+fail. Restate's handlers are JavaScript in a fourth process (npm/handlers.js). All run in a network
+namespace with only loopback.
 """
 import argparse
 import contextlib
@@ -18,12 +19,14 @@ import subprocess
 import sys
 import tempfile
 import time
+import uuid
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from tools.bench.counter_rates import (API, COUNTER, SCRIPT, counter_commands, http_load,
                                        three_processes)
 from tools.bench.polling import wait_until
+from tools.bench.workflows import SERVICE, run_load
 
 PACKAGES = 'tools/bench/npm'
 ADMIN = '127.0.0.1:7390'
@@ -47,7 +50,15 @@ TUNING: Settings = {
     'log-server.rocksdb-disable-statistics': True,
     'worker.storage.rocksdb-disable-statistics': True,
 }
-HANDLER_TUNING = ['RESTATE_LOGGING=WARN', 'REQUEST_RESPONSE=1']
+Total = Callable[[], int]  # the sum of the counters
+
+
+class Load(NamedTuple):
+    unit: str
+    program: str
+    connections: list[int]
+    handler_tuning: list[str]
+    measure: Callable[[Total, list[int], int], list[float]]
 
 
 def install(directory: str) -> None:
@@ -89,13 +100,13 @@ def restate_settings(number: int) -> Settings:
 
 
 @contextlib.contextmanager
-def restate(directory: pathlib.Path, tuned: bool) -> Iterator[Callable[[], int]]:
-    """Yields a function for the sum of the counters."""
+def restate(directory: pathlib.Path, tuned: bool, load: Load) -> Iterator[Total]:
     if [name for _, name in socket.if_nameindex()] != ['lo']:
         raise SystemExit('Restate may run only in a network namespace with nothing but loopback.')
     server, = directory.glob('node_modules/@restatedev/restate-server-linux-*/bin/restate-server')
-    commands = [['env', '-i', 'NODE_ENV=production', *(HANDLER_TUNING if tuned else []),
-                 str(shutil.which('node')), f'{directory}/counter.js', str(HANDLER_PORT)]]
+    tuning = ['RESTATE_LOGGING=WARN', *load.handler_tuning] if tuned else []
+    commands = [['env', '-i', 'NODE_ENV=production', *tuning,
+                 str(shutil.which('node')), f'{directory}/handlers.js', str(HANDLER_PORT)]]
     for number in range(3):
         settings = restate_settings(number) | (TUNING if tuned else {})
         file = directory / f'node{number}.toml'
@@ -106,19 +117,19 @@ def restate(directory: pathlib.Path, tuned: bool) -> Iterator[Callable[[], int]]
             ADMIN, '/deployments', {'uri': f'http://127.0.0.1:{HANDLER_PORT}'}), seconds=90)
         wait_until('all partitions answer', lambda: [
             post(API, f'/counter/{key}/add', {'amount': 0}) for key in range(100)], seconds=90)
+        wait_until('runs end', lambda: [
+            post(API, f'/steps/{uuid.uuid4()}/run', {'start': 0}) for _ in range(100)], seconds=90)
         yield lambda: restate_value('select sum(cast(value_utf8 as bigint)) from state')
 
 
 @contextlib.contextmanager
-def counter(program: str) -> Iterator[Callable[[], int]]:
-    """Yields a function for the sum of the counters."""
+def troupe(program: str) -> Iterator[Total]:
     with three_processes(counter_commands(program)):
         time.sleep(5)  # until the shards exist, and their leaders are spread
         yield lambda: sum(post(API, f'/counter/{key}/total', {}) for key in range(KEYS))
 
 
-def measure(name: str, total: Callable[[], int], connections: list[int],
-            seconds: int) -> list[float]:
+def measure_writes(total: Total, connections: list[int], seconds: int) -> list[float]:
     """Returns the rates, if the counters hold the acknowledged writes."""
     loads = [64, *connections]  # The first warms up, above all the compiler of Node.js.
     rates, acknowledged = [], 0
@@ -128,11 +139,24 @@ def measure(name: str, total: Callable[[], int], connections: list[int],
         acknowledged += responses
         time.sleep(1)  # wrk leaves up to one write for each connection under way
     found = total()
-    check = f'{acknowledged} writes acknowledged, sum of the counters {found}'
     if not 0 < acknowledged <= found <= acknowledged + sum(loads):
-        raise SystemExit(f'{name}: {check}')
-    print(f'{name}:', *(f'{rate:.0f}/s' for rate in rates[1:]), f'({check})', flush=True)
+        raise SystemExit(f'{acknowledged} writes acknowledged, sum of the counters {found}')
     return rates[1:]
+
+
+def measure_runs(_total: Total, connections: list[int], seconds: int) -> list[float]:
+    """Returns the rates. The load checks each result."""
+    rates = []
+    for count in [64, *connections]:
+        rates.append(run_load(count, seconds)[0])
+        time.sleep(1)
+    return rates[1:]
+
+
+LOADS = {
+    'counter': Load('writes/s', COUNTER, [1, 64, 1024], ['REQUEST_RESPONSE=1'], measure_writes),
+    'workflow': Load('runs/s', SERVICE, [1, 16, 256], [], measure_runs),
+}
 
 
 def median_and_range(values: list[float], digits: int = 0) -> str:
@@ -140,21 +164,29 @@ def median_and_range(values: list[float], digits: int = 0) -> str:
             f'({min(values):,.{digits}f} to {max(values):,.{digits}f})')
 
 
-def compare(given: argparse.Namespace) -> None:
+def compare(load: Load, given: argparse.Namespace) -> None:
+    connections = given.connections or load.connections
+    ours, theirs = [], []
+    for _ in range(given.pairs):
+        with restate(given.installed, not given.untuned, load) as total:
+            theirs.append(load.measure(total, connections, given.seconds))
+        with troupe(given.program or load.program) as total:
+            ours.append(load.measure(total, connections, given.seconds))
+        print('Troupe:', *(f'{rate:.0f}' for rate in ours[-1]),
+              'Restate:', *(f'{rate:.0f}' for rate in theirs[-1]), flush=True)
+    print(f'\n| connections | Troupe, {load.unit} | Restate, {load.unit} | ratio |')
+    print('|---|---|---|---|')
+    for count, own, other in zip(connections, zip(*ours), zip(*theirs)):
+        print(f'| {count:,} | {median_and_range(list(own))} | {median_and_range(list(other))} |',
+              median_and_range([a / b for a, b in zip(own, other)], 1), '|')
+
+
+def compare_all(given: argparse.Namespace) -> None:
     subprocess.run(['ip', 'link', 'set', 'lo', 'up'], check=True)
     resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
     print('Node.js', subprocess.check_output(['node', '--version'], text=True), end='')
-    ours, theirs = [], []
-    for _ in range(given.pairs):
-        with restate(given.installed, not given.untuned) as total:
-            theirs.append(measure('Restate', total, given.connections, given.seconds))
-        with counter(given.counter) as total:
-            ours.append(measure('counter.cc', total, given.connections, given.seconds))
-    print('\n| connections | `counter.cc`, writes/s | Restate, writes/s | ratio |')
-    print('|---|---|---|---|')
-    for count, own, other in zip(given.connections, zip(*ours), zip(*theirs)):
-        print(f'| {count:,} | {median_and_range(list(own))} | {median_and_range(list(other))} |',
-              median_and_range([a / b for a, b in zip(own, other)], 1), '|')
+    for name in [given.only] if given.only else LOADS:
+        compare(LOADS[name], given)
 
 
 def stop(number: int, _frame: object) -> None:
@@ -166,20 +198,20 @@ def stop(number: int, _frame: object) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('counter', nargs='?', default=COUNTER,
-                        help='the absolute path of another build of the counter')
+    parser.add_argument('--only', choices=LOADS)
+    parser.add_argument('--program', help="the absolute path of another build of Troupe's side")
     parser.add_argument('--pairs', type=int, default=3)
     parser.add_argument('--seconds', type=int, default=20, help='of each measurement')
-    parser.add_argument('--connections', type=int, nargs='+', default=[1, 64, 1024])
+    parser.add_argument('--connections', type=int, nargs='+')
     parser.add_argument('--untuned', action='store_true', help="leave Restate's defaults")
     parser.add_argument('--installed', type=pathlib.Path, help=argparse.SUPPRESS)
     given = parser.parse_args()
     for each in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
         signal.signal(each, stop)
     if given.installed:
-        compare(given)
+        compare_all(given)
         return
-    for program in (given.counter, 'wrk', 'node', 'npm', 'unshare', 'ip'):
+    for program in (given.program or COUNTER, 'wrk', 'node', 'npm', 'unshare', 'ip'):
         if not shutil.which(program):
             raise SystemExit(f'{program} is missing')
     with tempfile.TemporaryDirectory(dir='/var/tmp') as directory:

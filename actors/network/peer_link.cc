@@ -236,7 +236,9 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
       self_->clock().now() +
       bounded(deadline_of(m, patience{options_.timing, options_.client_deadline, unanswered_}));
   late_.set_by(self_, until);
-  constexpr bool for_leader = std::is_same_v<reply, outcome>;
+  bool for_leader = std::is_same_v<reply, outcome>;
+  // A poll is meant to wait, and any replica can answer it, so it raises no doubt about the leader.
+  if constexpr (std::is_same_v<request, read>) for_leader = !m.min_applied;
   if (for_leader) ask_later(options_.timing.election_timeout_max);
   auto sent = self_->request(over->remote(), caf::infinite, m);
   flights_.emplace(ticket, flight{over, size, until, sent.id(), fail, for_leader, id,

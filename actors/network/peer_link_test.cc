@@ -185,6 +185,19 @@ TEST_F(peer_link_test, clients_of_a_peer_that_leads_no_more_are_answered_soon) {
   EXPECT_LT(clock::now() - before, question.patience / 2);
 }
 
+TEST_F(peer_link_test, a_poll_waits_whoever_leads) {
+  process there;
+  const auto link = link_to(there.publish(), std::chrono::seconds(2), here_.server());
+  ASSERT_TRUE(connects(link));
+  const auto before = clock::now();
+  read poll{request_id(5), {}};
+  poll.queries.add(unanswered);
+  poll.min_applied = log_index(1);
+  poll.patience = 10 * quick.election_timeout_max;
+  EXPECT_EQ(std::get<outcome>(here_.ask<outcome>(link, poll)).code, raft_errc::not_leader);
+  EXPECT_GE(clock::now() - before, poll.patience);
+}
+
 TEST_F(peer_link_test, a_peer_that_still_leads_may_take_its_time) {
   process there;
   const auto link = link_to(there.publish());

@@ -9,6 +9,7 @@
 #include <absl/status/status.h>
 
 #include "entities/local_shard.h"
+#include "entities/tasks/worker_tasks.h"
 #include "entity.h"
 #include "replicated.h"
 #include "tasks.h"
@@ -46,7 +47,7 @@ std::shared_ptr<machine> machine_of_entities() {
 // A command or query of that machine.
 template <class E, class M>
 std::string entry_for_entity(std::string key, M message) {
-  static_assert(E::messages::template has<M>, "list this type in `messages`");
+  static_assert(messages_of<E>::template has<M>, "list this type in `messages`");
   return entry_of(entity_detail::request_to<E, M>{std::move(key), {}, std::move(message)});
 }
 
@@ -73,6 +74,13 @@ class entity_world {
     return error_in(result);
   }
 
+  // With reflect.h: `world.ask<counter>("k").add(5)`.
+  template <class E>
+  [[nodiscard]] auto ask(std::string key) {
+    return reflection_hooks::caller_of<messages_of<E>>(
+        [this, key = std::move(key)](auto m) { return this->ask<E>(key, std::move(m)); });
+  }
+
   // Lets time pass, at least a millisecond. Each timer fires at its time, and its calls are handled
   // then.
   template <class Rep, class Period>
@@ -92,6 +100,16 @@ class entity_world {
         return entity_detail::call_task_function<T>(std::ref(work), bytes, {id, 1, should_stop});
       }
     });
+  }
+
+  // The same for all tasks that `worker` takes, which is one as for `serve`.
+  template <class Worker>
+  size_t run_tasks(Worker worker) {
+    size_t count = 0;
+    entity_detail::for_each_task_of<Es...>(std::move(worker), [&]<class T>(types<T>, auto work) {
+      count += this->run_tasks<T>(std::move(work));
+    });
+    return count;
   }
 
   // What `ctl failures` would list: the timers, responses and calls that keep failing.

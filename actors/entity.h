@@ -40,7 +40,16 @@ namespace troupe {
 template <class E>
 using entity_handle = typename entity_detail::handle_description<E>::handle;
 
+template <class W>
+class flow;
+
 namespace entity_detail {
+
+// The struct of a workflow (workflow.h).
+template <class W>
+concept has_function = requires(const W& input, flow<W>& w) {
+  input.run(w);
+};
 
 template <class... Es>
 const actor_description& shard_description() {

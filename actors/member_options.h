@@ -37,6 +37,7 @@ struct api_port_options {
   std::string token_file = {};  // without it, the address must be one of loopback
   std::string tls_cert = {}, tls_key = {};
   size_t max_connections = 4096;
+  duration start_wait = {};  // for so long after the port opens, a request waits for the start
 };
 
 // Where a host keeps the states and rows of its entities (tools/docs/reference/entity-store.md).

@@ -28,13 +28,9 @@
 namespace troupe {
 namespace entity_detail {
 
-template <class W>
-concept has_function = requires(const W& input, flow<W>& w) {
-  input.run(w);
-};
-
 template <class T>
-concept is_error_result = codec::is_a<T, caf::expected> || std::same_as<T, caf::error>;
+concept is_error_result =
+    codec::is_a<T, caf::expected> || codec::is_a<T, std::expected> || std::same_as<T, caf::error>;
 
 // The conditions make the errors name the type.
 template <class W>

@@ -18,7 +18,7 @@ TROUPE_MISTAKE(ignored_error,
                "the `caf::error` of this handler is ignored: return `caf::expected<void>`");
 
 template <class Target, class Response, class M = typename Response::response_to>
-concept responds_with = Target::messages::template has<M>&& std::same_as<
+concept responds_with = messages_of<Target>::template has<M>&& std::same_as<
     Response, response<M, typename entity_detail::handler_of<Target, M>::stored_value>>;
 
 // A response needs no list. Its target may be missing from `Es`, as in a test of one entity.
@@ -30,7 +30,7 @@ void check_entity_handler() {
     static_assert(!decltype(tasks_of<E>())::template has<decltype(M::request)>,
                   "a task always gets a response: ask for its `outcome()` there");
   else if constexpr (!codec::is_a<M, response>)
-    check_handler<E, M, decltype(typename E::messages() + timers_of<E>()), entity_effects<E>,
+    check_handler<E, M, decltype(messages_of<E>() + timers_of<E>()), entity_effects<E>,
                   const entity_context>();
   else if constexpr (decltype(tasks_of<E>())::template has<typename M::response_to>)
     static_assert(
@@ -38,7 +38,7 @@ void check_entity_handler() {
                      response<typename M::response_to,
                               typename entity_detail::task_result<typename M::response_to>::type>>,
         "the response to a task must have the type that the task declares as `result`");
-  else if constexpr ((Es::messages::template has<typename M::response_to> || ...) &&
+  else if constexpr ((messages_of<Es>::template has<typename M::response_to> || ...) &&
                      !(responds_with<Es, M> || ...))
     report<wrong_response, E, M>();
 }

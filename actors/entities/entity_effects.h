@@ -143,11 +143,40 @@ class entity_effects {
   // is returned here. Otherwise the failure of its last attempt is kept for an operator.
   template <class T>
   uint64_t run(T task) {
-    static_assert(decltype(tasks_of<E>())::template has<T>, "list this type in `tasks`");
+    static_assert(decltype(tasks_of<E>())::template has<T>,
+                  "list this type in `tasks`, or its worker in `workers`");
     using wrapper = entity_detail::task_of<E, T>;
     auto entry = entry_of(wrapper{write_.next_task_id(), write_.self(), std::move(task)});
     const bool is_valid = is_readable<wrapper>(entry);
     return write_.add_task(std::move(entry), is_valid);
+  }
+
+  // With reflect.h, each of those may leave out its message, and name a method instead:
+  // `fx.call<account>(key).debit(100)`, `fx.after(10s).renew()`, `fx.run<mailer>().send(text)`.
+  template <class Rep, class Period>
+  [[nodiscard]] auto after(std::chrono::duration<Rep, Period> delay) {
+    return reflection_hooks::caller_of<decltype(timers_of<E>())>(
+        [this, delay](auto m) { return this->after(delay, std::move(m)); });
+  }
+  template <class Duration>
+  [[nodiscard]] auto at(std::chrono::time_point<std::chrono::system_clock, Duration> when) {
+    return reflection_hooks::caller_of<decltype(timers_of<E>())>(
+        [this, when](auto m) { return this->at(when, std::move(m)); });
+  }
+  template <class Target = E>
+  [[nodiscard]] auto call(std::string to) {
+    return reflection_hooks::caller_of<messages_of<Target>>(
+        [this, to = std::move(to)](auto m) { return this->call<Target>(to, std::move(m)); });
+  }
+  template <class Target = E>
+  [[nodiscard]] auto notify(std::string to) {
+    return reflection_hooks::caller_of<messages_of<Target>>(
+        [this, to = std::move(to)](auto m) { this->notify<Target>(to, std::move(m)); });
+  }
+  template <class Worker>
+  [[nodiscard]] auto run() {
+    return reflection_hooks::caller_of<messages_of<Worker>>(
+        [this](auto task) { return this->run(std::move(task)); });
   }
 
   // When the handler returns, the entity's state, rows and timers are gone. Its calls, and the
@@ -159,7 +188,8 @@ class entity_effects {
 
   template <class Target, class M>
   uint64_t send(const std::string& to, entity_detail::entity_id from, M message) {
-    static_assert(Target::messages::template has<M>, "list this type in the target's `messages`");
+    static_assert(messages_of<Target>::template has<M>,
+                  "list this type in the target's `messages`");
     using call = entity_detail::request_to<Target, M>;
     auto entry = entry_of(call{to, std::move(from), std::move(message)});
     const bool is_valid = is_readable<call>(entry);

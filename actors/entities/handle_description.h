@@ -35,7 +35,7 @@ request_kind listing_kind() {
           .type = id_of<listing_of<E>>()};
 }
 
-template <class E, class Messages = typename E::messages>
+template <class E, class Messages = messages_of<E>>
 class handle_description;
 
 template <class E, class... Ms>

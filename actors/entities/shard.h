@@ -187,7 +187,7 @@ void handle(const M& m, entity_write& w) {
   w.result().assign(1, value_follows);
   if constexpr (!std::is_same_v<typename chosen::returned, typename chosen::value>) {
     const auto result = call_handler<E, IsEvent>(state, m, w);
-    if (!result) return w.fail(result.error());
+    if (!result) return w.fail(error_of_expected(result));
     if constexpr (!IsEvent && !std::is_void_v<typename chosen::value>)
       codec::append(w.result(), *result);
   } else if constexpr (IsEvent || std::is_void_v<typename chosen::value>) {
@@ -215,8 +215,7 @@ class shard {
   [[gnu::cold]] static const shard_program& make() {
     auto& p = shard_program::make(count, described_type::of<shard_layout<Es...>>());
     p.builder().fields().idempotency_window = std::max({idempotency_window_of<Es>()...});
-    (add_entity<Es>(p, typename Es::messages(), timers_of<Es>(), tasks_of<Es>(), rows_of<Es>()),
-     ...);
+    (add_entity<Es>(p, messages_of<Es>(), timers_of<Es>(), tasks_of<Es>(), rows_of<Es>()), ...);
     return p;
   }
 
@@ -266,6 +265,8 @@ class shard {
   static void add_task(shard_program& p) {
     using result = typename task_result<T>::type;
     add_wrapper<E, T, task_of<E, T>, result>(p, kind::task).task = id_of<T>();
+    p.add_task_name(
+        log_name_of<T>(), requires { T::troupe_name(); } ? typeid(T).name() : "");
     add_response<E, T, task_of<E, T>, result, E>(p);
   }
 

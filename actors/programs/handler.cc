@@ -22,7 +22,11 @@ caf::error error_of_exception() {
   } catch (...) {  // NOLINT(bugprone-empty-catch): it has no text of its own
   }
   machine_activity::log_exception(what);
-  return make_error(caf::sec::runtime_error, what);
+  return error_with_text(what);
+}
+
+caf::error error_with_text(const std::string& text) {
+  return make_error(caf::sec::runtime_error, text);
 }
 
 }  // namespace troupe

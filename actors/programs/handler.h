@@ -1,6 +1,7 @@
 // Finds the handler of a struct for a message, and calls it.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "../types/missing_inspect.h"
 #include "description/actor_description.h"
 #include "description/response.h"
+#include "description/struct_options.h"
 #include "effects/effects.h"
 
 namespace troupe {
@@ -23,6 +25,23 @@ template <class R>
 struct value_in : std::type_identity<R> {};
 template <class R>
 struct value_in<caf::expected<R>> : std::type_identity<R> {};
+template <class R, class Error>
+requires(std::is_convertible_v<Error, std::string> ||
+         std::derived_from<Error, caf::error>) struct value_in<std::expected<R, Error>>
+    : std::type_identity<R> {
+};
+
+// A text counts as the `what()` of an exception does.
+caf::error error_with_text(const std::string& text);
+
+// Of a caf::expected or std::expected that has no value.
+template <class Expected>
+caf::error error_of_expected(const Expected& failed) {
+  if constexpr (std::is_convertible_v<decltype(failed.error()), std::string>)
+    return error_with_text(failed.error());
+  else
+    return static_cast<const caf::error&>(failed.error());
+}
 
 namespace overloads {
 
@@ -94,7 +113,7 @@ struct chosen {
     else if constexpr (own_read<T, M>)
       return requires { non_const<M>(&T::on); };
     else
-      return is_read && derives_from_a_write<T, M, Effects>(typename T::messages());
+      return is_read && derives_from_a_write<T, M, Effects>(messages_of<T>());
   }
 
   static auto invoke(auto& state, const M& m, [[maybe_unused]] Effects* fx) {
@@ -200,7 +219,7 @@ struct handler {
     } else if constexpr (std::is_same_v<returned, value>) {
       codec::append(result, call(state, m, in));
     } else if (const auto r = call(state, m, in); !r) {
-      result = error_result(r.error());
+      result = error_result(error_of_expected(r));
     } else if constexpr (!std::is_void_v<value>) {
       codec::append(result, *r);
     }

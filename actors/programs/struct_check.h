@@ -53,7 +53,7 @@ template <class T, class Others, class... Public>
 void check_public(types<Public...> /*all*/) {
   (
       [] {
-        if constexpr (!T::messages::template has<Public> && !Others::template has<Public>)
+        if constexpr (!messages_of<T>::template has<Public> && !Others::template has<Public>)
           report<unlisted_public, T, Public>();
       }(),
       ...);
@@ -67,7 +67,7 @@ void check_common_options() {
   if constexpr (!requires(T & state, uint64_t to) { state.migrate(to); } &&
                 ((has_versions && names_migrate<T>) || requires(T & state) { state.migrate(); }))
     report<ignored_migrate, T>();
-  if constexpr (requires { requires T::messages::template has<typename T::retired>; })
+  if constexpr (requires { requires messages_of<T>::template has<typename T::retired>; })
     report<ignored_retired, T>();
   check_public<T, Others>(public_messages_of<T>());
 }

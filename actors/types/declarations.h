@@ -11,6 +11,8 @@
 #include <type_traits>
 #include <vector>
 
+#include "reflection_hooks.h"
+
 namespace troupe {
 
 // These are statements of an `inspect`, before the call that has the fields.
@@ -69,6 +71,8 @@ template <class T>
 std::vector<std::string> former_names_of() {
   if constexpr (has_former_names<T>)
     return {std::begin(T::former_names), std::end(T::former_names)};
+  else if constexpr (requires { reflection_hooks::names<T>::former(); })
+    return reflection_hooks::names<T>::former();
   else
     return {};
 }
@@ -82,6 +86,8 @@ std::map<std::string, int64_t> former_enumerators_of() {
                 })
     for (const auto& [name, value] : former_names(Enum()))
       found[name] = static_cast<int64_t>(value);
+  if constexpr (requires { reflection_hooks::names<Enum>::former_enumerators(); })
+    found.merge(reflection_hooks::names<Enum>::former_enumerators());
   return found;
 }
 

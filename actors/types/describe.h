@@ -163,6 +163,8 @@ class describer : public object_style<describer, false> {
     } else if constexpr (inspectable<T, describer>) {
       auto& shown = const_cast<T&>(x);  // NOLINT: as CAF's inspectors do
       begin_struct(std::addressof(x), sizeof x, &typeid(T));
+      if constexpr (requires { T::troupe_name(); })
+        schema_.types.back().cpp_name = T::troupe_name();
       if constexpr (allows_missing_fields<T>) schema_.types.back().allows_missing_fields = true;
       static_cast<void>(inspect(*this, shown));
       if (!check_inspect(shown)) note_mistake(typeid(T), mistakes::member_left_out::text);

@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "object_style.h"
+#include "one_description.h"
 #include "storable.h"
 
 namespace troupe::codec {
@@ -120,6 +121,7 @@ class reader : public object_style<reader, true> {
   template <class T>
   [[gnu::noinline]] void get_compound(T& x) {
     if constexpr (inspectable<T, reader>) {
+      static_cast<void>(&has_noted_fields<T>);
       if (!compat::succeeds([&] { return inspect(*this, x); })) fail("inspect refuses the value");
     } else if constexpr (is_a<T, std::chrono::duration>) {
       x = T(make<typename T::rep>());

@@ -14,6 +14,7 @@
 
 #include "container_check.h"
 #include "object_style.h"
+#include "one_description.h"
 #include "protobuf_schema.h"
 #include "reader.h"
 #include "storable.h"
@@ -136,6 +137,7 @@ class writer : public object_style<writer, false> {
     else if constexpr (container<T> && !inspectable<T, writer>)
       check_container<T>();
     if constexpr (inspectable<T, writer>) {
+      static_cast<void>(&has_noted_fields<T>);
       static_cast<void>(inspect(*this, const_cast<T&>(x)));  // NOLINT: as CAF's inspectors do
     } else if constexpr (is_a<T, std::chrono::duration>) {
       put(x.count());

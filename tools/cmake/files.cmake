@@ -31,10 +31,13 @@ set(troupe_library_units
     actors/core/vote_times.cc
     actors/core/window.cc"
   "actors/entities/api/entities_api.cc"
+  "actors/entities/client/call_route.cc
+    actors/entities/client/open_call.cc"
   "actors/entities/entities.cc
     actors/entities/handle_description.cc
     actors/entities/hosted_shard.cc
     actors/entities/local_shard.cc
+    actors/entities/serve.cc
     actors/entities/start_check.cc"
   "actors/entities/handle/change_reader.cc
     actors/entities/handle/key_router.cc"
@@ -421,6 +424,7 @@ set(troupe_library_units
     actors/types/describe.cc
     actors/types/enumerators.cc
     actors/types/inspect_check.cc
+    actors/types/one_description.cc
     actors/types/protobuf_schema.cc
     actors/types/request_rules.cc
     actors/types/schema.cc
@@ -678,6 +682,9 @@ set(troupe_headers
   "actors/cow_map.h"
   "actors/entities.h"
   "actors/entities/api/entities_api.h"
+  "actors/entities/client/call_route.h"
+  "actors/entities/client/open_call.h"
+  "actors/entities/client/pending_call.h"
   "actors/entities/entity_check.h"
   "actors/entities/entity_effects.h"
   "actors/entities/handle/change_reader.h"
@@ -756,6 +763,7 @@ set(troupe_headers
   "actors/entities/tasks/task_courier.h"
   "actors/entities/tasks/task_runner.h"
   "actors/entities/tasks/task_worker.h"
+  "actors/entities/tasks/worker_tasks.h"
   "actors/entities/tasks/worker_threads.h"
   "actors/entities/workflows/flow.h"
   "actors/entities/workflows/function_pass.h"
@@ -776,6 +784,7 @@ set(troupe_headers
   "actors/entities/workflows/workflow_type.h"
   "actors/entities_on_disk.h"
   "actors/entity.h"
+  "actors/entity_client.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
   "actors/hosts/admin_threads.h"
@@ -1175,6 +1184,13 @@ set(troupe_headers
   "actors/protocol/state/subscribers.h"
   "actors/protocol/state/wrapper_hooks.h"
   "actors/raft.h"
+  "actors/reflect.h"
+  "actors/reflection/annotations.h"
+  "actors/reflection/callers.h"
+  "actors/reflection/fields.h"
+  "actors/reflection/lists.h"
+  "actors/reflection/methods.h"
+  "actors/reflection/workers.h"
   "actors/remote.h"
   "actors/replicated.h"
   "actors/replicated/actor_machine.h"
@@ -1217,6 +1233,7 @@ set(troupe_headers
   "actors/runtime/tuned_scheduler.h"
   "actors/runtime/wakeups.h"
   "actors/runtime/workers.h"
+  "actors/serve.h"
   "actors/service.h"
   "actors/session_storage.h"
   "actors/snapshot_stream.h"
@@ -1244,8 +1261,10 @@ set(troupe_headers
   "actors/types/missing_inspect.h"
   "actors/types/mistakes.h"
   "actors/types/object_style.h"
+  "actors/types/one_description.h"
   "actors/types/protobuf_schema.h"
   "actors/types/reader.h"
+  "actors/types/reflection_hooks.h"
   "actors/types/request_rules.h"
   "actors/types/schema.h"
   "actors/types/storable.h"

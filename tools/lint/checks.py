@@ -89,6 +89,8 @@ def then_has_error_handler(path: str, text: str) -> Problems:
     if not is_cpp(path):
         return
     code = cpp_text.code_only(text)
+    if '/entity_client.h' in text:  # the callback of a pending_call gets the error too
+        return
     for match in re.finditer(r'(?:\.|->)\s*then\s*\(', code):
         if _arguments(code, match.end()) == 1:
             yield (cpp_text.line_of(code, match.start()),

@@ -34,6 +34,8 @@ def _units(targets, in_library):
 def _new_files_impl(_target, ctx):
     if ctx.rule.kind not in ["cc_binary", "cc_library", "cc_test"]:
         return []
+    if "-freflection" in ctx.rule.attr.copts:  # which clang cannot parse
+        return []
     files = ctx.rule.attr.srcs + getattr(ctx.rule.attr, "hdrs", [])
     own = [file for target in files for file in target.files.to_list()]
     headers, options = cpp_headers_and_options(ctx.rule.attr, own, ctx.fragments.cpp)

@@ -81,6 +81,12 @@ entity_message& shard_program::add_message(type_hash id, entity_message::kind wh
                           .twin = twin};
 }
 
+void shard_program::add_task_name(const std::string& name, const std::string& method) {
+  if (methods_of_tasks_.try_emplace(name, method).first->second != method)
+    description_.mistake.Update(absl::InvalidArgumentError(
+        absl::StrCat("two workers have a task `", name, "`: give each method a name of its own")));
+}
+
 void shard_program::add_handler(type_hash message, type_hash entity, entity_handler handler) {
   messages_.at(message).handlers[entity] = handler;
   description_.unhandled_responses.erase(message);

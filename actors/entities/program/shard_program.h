@@ -129,6 +129,9 @@ class shard_program {
   void add_row_type(type_hash row, const described_type& row_of, entity_type type);
   // Call it after the builder has the message.
   entity_message& add_message(type_hash id, entity_message::kind what, type_hash entity);
+  // Workers are found by the name of their task, which two methods may share. `method` tells those
+  // apart, and is empty for a struct.
+  void add_task_name(const std::string& name, const std::string& method);
   void add_handler(type_hash message, type_hash entity, entity_handler handler);
 
   // -- for the shard --
@@ -166,6 +169,7 @@ class shard_program {
   std::vector<type_hash> type_ids_;
   std::map<type_hash, entity_type> types_;
   std::map<type_hash, entity_message> messages_;
+  std::map<std::string, std::string> methods_of_tasks_;
 };
 
 // The schema of one type of entity within that of a shard_layout; empty if it lacks the type.

@@ -76,9 +76,13 @@ std::string result_of_work(const Work& work) {
   if constexpr (has_none && std::is_void_v<returned>) {
     work();
     return {value_follows};
-  } else if constexpr (has_none && std::same_as<returned, caf::expected<void>>) {
+  } else if constexpr (has_none && std::is_void_v<typename value_in<returned>::type>) {
     const auto done = work();
-    return done ? std::string{value_follows} : error_result(done.error());
+    return done ? std::string{value_follows} : error_result(error_of_expected(done));
+  } else if constexpr (codec::is_a<returned, std::expected>) {
+    auto result = work();
+    if (!result) return error_result(error_of_expected(result));
+    return result_of_work<T>([&] { return *std::move(result); });
   } else if constexpr (has_none && std::derived_from<returned, caf::error>) {
     const auto why = work();
     return why ? error_result(why) : std::string{value_follows};

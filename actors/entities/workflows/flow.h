@@ -55,19 +55,29 @@ step_request request_for(journal_step::kind what, std::string name, entity_id ta
 }
 
 template <class Target, class M>
-concept is_message_of = Target::messages::template has<M>;
+concept is_message_of = messages_of<Target>::template has<M>;
 
 template <class Target, class M>
 step_request call_request(std::string name, std::string key, const M& message) {
-  static_assert(Target::messages::template has<M>, "list this type in the target's `messages`");
+  static_assert(messages_of<Target>::template has<M>, "list this type in the target's `messages`");
   return request_for(journal_step::kind::call, std::move(name), {id_of<Target>(), std::move(key)},
                      id_of<request_to<Target, M>>(), message);
 }
 
 template <class W, class T>
 step_request task_request(std::string name, const T& task) {
-  static_assert(decltype(tasks_of<W>())::template has<T>, "list this type in `tasks`");
+  static_assert(decltype(tasks_of<W>())::template has<T>,
+                "list this type in `tasks`, or its worker in `workers`");
   return request_for(journal_step::kind::task, std::move(name), {}, id_of<task_of<W, T>>(), task);
+}
+
+// Gives `begin` the name of the step, which by default is that of the method, and its message.
+template <class Target, class Begin>
+auto steps_of_methods(std::string name, Begin begin) {
+  return reflection_hooks::caller_of<messages_of<Target>>(
+      [name = std::move(name), begin = std::move(begin)]<class M>(const M& message) {
+        return begin(name.empty() ? M::troupe_step_name() : name, message);
+      });
 }
 
 // A value that cannot be decoded again would fail each write of the run.
@@ -130,6 +140,25 @@ class flow {
     void run(std::string name, const T& task) {
       pass_.add_undo(entity_detail::task_request<W>(std::move(name), task));
     }
+    // As in flow.
+    template <class Target>
+    [[nodiscard]] auto call(std::string name, std::string key) {
+      return entity_detail::steps_of_methods<Target>(
+          std::move(name), [self = *this, key = std::move(key)](std::string step, const auto& m) {
+            undo_steps(self).template call<Target>(std::move(step), key, m);
+          });
+    }
+    template <class Target>
+    [[nodiscard]] auto call(std::string key) {
+      return call<Target>("", std::move(key));
+    }
+    template <class Worker>
+    [[nodiscard]] auto run(std::string name = {}) {
+      return entity_detail::steps_of_methods<Worker>(
+          std::move(name), [self = *this](std::string step, const auto& task) {
+            undo_steps(self).run(std::move(step), task);
+          });
+    }
 
    private:
     friend flow;
@@ -163,6 +192,25 @@ class flow {
   step<typename entity_detail::task_result<T>::type> run(std::string name, const T& task) {
     return begin<typename entity_detail::task_result<T>::type>(
         entity_detail::task_request<W>(std::move(name), task));
+  }
+  // With reflect.h, those two may leave out their message, and name a method instead. That is then
+  // the name of a step without one: `w.call<show>(key).reserve(2)`, `w.run<mailer>().send(text)`.
+  template <class Target>
+  [[nodiscard]] auto call(std::string name, std::string key) {
+    return entity_detail::steps_of_methods<Target>(
+        std::move(name), [this, key = std::move(key)](std::string step, const auto& m) {
+          return this->call<Target>(std::move(step), key, m);
+        });
+  }
+  template <class Target>
+  [[nodiscard]] auto call(std::string key) {
+    return call<Target>("", std::move(key));
+  }
+  template <class Worker>
+  [[nodiscard]] auto run(std::string name = {}) {
+    return entity_detail::steps_of_methods<Worker>(
+        std::move(name),
+        [this](std::string step, const auto& task) { return this->run(std::move(step), task); });
   }
   // Starts the run of another workflow, or joins it. The step's answer is the result of that run.
   template <class Child>

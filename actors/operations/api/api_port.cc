@@ -177,6 +177,7 @@ absl::Status api_port::listen(const member_options& options) {
   const auto at = parse_endpoint(o.address).value_or(endpoint());
   if (o.max_connections == 0) return wrong_api_option("api-max-connections", "must be at least 1");
   own_name_ = at.host;
+  start_deadline_ = std::chrono::steady_clock::now() + o.start_wait;
   auto sockets = listen_on(at);
   if (!sockets.ok())
     return absl::UnavailableError(absl::StrCat("api-address: cannot listen on ", o.address, ": ",
@@ -220,6 +221,7 @@ absl::Status api_port::serve(const caf::actor& root, shutdown_hook& hook) {
     return wrong_api_option("api-address", "no type of this program has `public_messages`");
   document_ = openapi_document(operations_, tokens_ != nullptr);
   serves_ = true;
+  set_held(is_held_);
   hook.run = [weak = weak_from_this()](duration timeout) {
     if (const auto port = weak.lock()) port->listener_->drain(timeout);
   };
@@ -227,11 +229,25 @@ absl::Status api_port::serve(const caf::actor& root, shutdown_hook& hook) {
   return absl::OkStatus();
 }
 
+void api_port::set_held(bool is_held) {
+  const std::scoped_lock lock(start_mutex_);
+  is_held_ = is_held;
+  has_started_.notify_all();
+}
+
+// It blocks the listener's thread, which before the start could only refuse the other requests.
+bool api_port::await_start() {
+  const auto has_started = [this] { return serves_ && !is_held_; };
+  if (has_started()) return true;
+  std::unique_lock lock(start_mutex_);
+  return has_started_.wait_until(lock, start_deadline_, has_started);
+}
+
 // -- requests -------------------------------------------------------------------------------------
 
 std::optional<http::reply> api_port::check(const http::request& head) {
   if (auto refused = check_caller(head)) return refused;
-  if (!serves_ || is_held_)
+  if (!await_start())
     return api_error(503, "the service is starting; its log says what it waits for");
   if (head.path == document_path) {
     if (is_get_or_head(head)) return refusal_of_conditions(head, condition_target::untagged_read);

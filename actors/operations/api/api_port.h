@@ -2,8 +2,11 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
+#include <condition_variable>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <vector>
 
@@ -37,13 +40,14 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   // The port closes when `root` exits. `hook` is that of its node or host.
   absl::Status serve(const caf::actor& root, shutdown_hook& hook);
   // While it is held, the port answers as it does before serve(). Any thread may call it.
-  void set_held(bool is_held) { is_held_ = is_held; }
+  void set_held(bool is_held);
 
  private:
   absl::Status read_credentials(caf::actor_system& system, const member_options& options);
   std::string fault_of_credentials() const;
   absl::Status listen(const member_options& options);
 
+  bool await_start();
   std::optional<http::reply> check(const http::request& head) override;
   std::optional<http::reply> check_caller(const http::request& head) const;
   http::reply refusal_of_token() const;
@@ -61,6 +65,9 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
     respond(std::move(refusal));
   };
   std::atomic<bool> serves_ = false, is_held_ = false;
+  std::mutex start_mutex_;
+  std::condition_variable has_started_;
+  std::chrono::steady_clock::time_point start_deadline_;
 
   std::string own_name_;
   std::shared_ptr<token_file> tokens_;            // may be null

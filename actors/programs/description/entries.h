@@ -27,8 +27,9 @@ template <class M>
 [[gnu::cold, gnu::noinline]] std::string log_name_of() {
   if constexpr (requires { M::log_name; })
     return std::string(M::log_name);
-  else if constexpr (codec::has_former_names<M>)
-    return std::string(M::former_names[0]);
+  else if constexpr (codec::has_former_names<M> ||
+                     requires { reflection_hooks::names<M>::former(); })
+    return codec::former_names_of<M>().front();
   else if constexpr (requires { M::make_log_name(); })
     return M::make_log_name();
   else if constexpr (requires { typename M::response_to; })

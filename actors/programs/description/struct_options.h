@@ -9,15 +9,28 @@
 #include <variant>
 
 #include "../../../proto/ids.h"
+#include "../../types/reflection_hooks.h"
 #include "../../types/type_list.h"
 #include "client.h"
 
 namespace troupe {
 
 template <class T>
+concept lists_messages = requires {
+  typename T::messages;
+};
+template <class T>
+concept has_found_messages = !lists_messages<T> && lists_messages<reflection_hooks::lists<T>>;
+template <class T>
+using messages_of =
+    typename std::conditional_t<has_found_messages<T>, reflection_hooks::lists<T>, T>::messages;
+
+template <class T>
 constexpr auto timers_of() {
   if constexpr (requires { typename T::timers; })
     return typename T::timers();
+  else if constexpr (requires { typename reflection_hooks::lists<T>::timers; })
+    return typename reflection_hooks::lists<T>::timers();
   else
     return types<>();
 }
@@ -55,7 +68,9 @@ constexpr auto retired_of() {
 
 template <class T>
 constexpr auto tasks_of() {
-  if constexpr (requires { requires is_type_list<typename T::tasks>; })
+  if constexpr (requires { typename reflection_hooks::lists<T>::tasks; })
+    return typename reflection_hooks::lists<T>::tasks();
+  else if constexpr (requires { requires is_type_list<typename T::tasks>; })
     return typename T::tasks();
   else
     return types<>();
@@ -66,6 +81,8 @@ template <class T>
 constexpr auto public_messages_of() {
   if constexpr (requires { requires is_type_list<typename T::public_messages>; })
     return typename T::public_messages();
+  else if constexpr (requires { typename reflection_hooks::lists<T>::public_messages; })
+    return typename reflection_hooks::lists<T>::public_messages();
   else
     return types<>();
 }

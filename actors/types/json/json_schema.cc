@@ -83,6 +83,10 @@ class json_describer {
                           is_struct && !is_input && style_.has_times_as_text));
     for (const auto& field : t.parts) append(identity, is_input ? field.initial : "");
     if (is_input) append(identity, required_fields_in(t));
+    // The methods of two entities may have one name, and other parameters.
+    if (is_input)
+      for (const auto& field : t.parts)
+        append(identity, std::pair(field.name, all_.of_type(field.type).bytes()));
     return absl::StrCat(name, is_input ? "_input#" : "#",
                         absl::Hex(hash_of(identity), absl::kZeroPad16));
   }

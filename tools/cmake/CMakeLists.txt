@@ -146,6 +146,13 @@ if(TROUPE_FIRST_TYPE_ID)
   target_compile_definitions(troupe PUBLIC TROUPE_FIRST_TYPE_ID=${TROUPE_FIRST_TYPE_ID})
 endif()
 
+# For a program that includes actors/reflect.h. The library stays C++23.
+add_library(troupe-reflect INTERFACE)
+add_library(troupe::reflect ALIAS troupe-reflect)
+target_link_libraries(troupe-reflect INTERFACE troupe)
+target_compile_features(troupe-reflect INTERFACE cxx_std_26)
+target_compile_options(troupe-reflect INTERFACE $<$<COMPILE_LANGUAGE:CXX>:-freflection>)
+
 add_library(troupe-kit STATIC EXCLUDE_FROM_ALL)
 add_library(troupe::kit ALIAS troupe-kit)
 troupe_add_units(troupe-kit ${troupe_kit_units})

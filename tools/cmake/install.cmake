@@ -3,7 +3,8 @@ include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
 
 set_target_properties(troupe-kit PROPERTIES EXCLUDE_FROM_ALL OFF EXPORT_NAME kit)
-install(TARGETS troupe troupe-kit EXPORT troupe-targets
+set_target_properties(troupe-reflect PROPERTIES EXPORT_NAME reflect)
+install(TARGETS troupe troupe-kit troupe-reflect EXPORT troupe-targets
   INCLUDES DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" "${CMAKE_INSTALL_INCLUDEDIR}/troupe")
 set_target_properties(troupe-ctl PROPERTIES EXCLUDE_FROM_ALL OFF INSTALL_RPATH_USE_LINK_PATH ON)
 install(TARGETS troupe-ctl)

@@ -13,6 +13,7 @@ from tools.package import local_tools
 _CLANG = f'clang++-22 {os.environ["USE_GCC_LIBRARY"]}'
 _FOLDER = 'tools/package/mistakes/'
 _MAX_LINES_PER_ERROR = 50
+_REFLECTION = ['-std=c++26', '-freflection']
 
 
 def setUpModule():
@@ -72,6 +73,22 @@ class MistakesTest(unittest.TestCase):
             *((name, 'cannot store this type') for name in (
                 'path', 'string_view', 'span', 'bitset', 'priority_queue', 'forward_list',
                 'valarray', 'shared_ptr', '__int128'))])
+
+    def test_the_compiler_names_the_member_of_a_plain_struct_that_cannot_work(self):
+        said = _run('g++', '-fsyntax-only', '-w', _FOLDER + 'reflected.cc', *_flags('--cflags'),
+                    *_REFLECTION).stderr
+        self.assert_says_exactly(re.findall(' error: .*', said),
+                                 _expected('reflected.cc', 'refused'))
+
+    def test_a_program_with_two_descriptions_of_a_struct_does_not_start(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        compile_file = ('g++', _FOLDER + 'two_descriptions.cc', *_flags('--cflags'), *_REFLECTION)
+        self.assert_compiles_silently(*compile_file, '-c', '-o', f'{folder}/plain.o')
+        self.assert_compiles_silently(*compile_file, '-DWITH_INSPECT', f'{folder}/plain.o',
+                                      '-o', f'{folder}/both', *_flags('--libs'))
+        run = _run(f'{folder}/both')
+        self.assertEqual(run.returncode, 2)
+        self.assertIn('see different fields of point', run.stderr)
 
     def assert_compiles_silently(self, *command):
         # Debian 12's Abseil causes a #warning in g++ 16.

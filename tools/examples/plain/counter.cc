@@ -1,0 +1,11 @@
+// A counter for each key (tools/docs/guide/plain-structs.md).
+#include <troupe/actors/reflect.h>
+
+struct [[=troupe::http_api]] counter {
+  int64_t value = 0;
+
+  int64_t add(int32_t amount) { return value += amount; }
+  int64_t total() const { return value; }
+};
+
+int main(int argc, char** argv) { return troupe::serve<counter>(argc, argv); }

@@ -1,0 +1,84 @@
+"""Services of plain structs: without options, and on the data of their twins with `inspect`."""
+
+import contextlib
+import http.client
+import os
+import subprocess
+import unittest
+
+from testing.api import hosts
+from testing.process import nodes, programs
+
+PLAIN, BY_HAND = 'tools/examples/plain/', 'tools/examples/'
+
+
+class PlainTest(unittest.TestCase):
+
+    def stop(self, program):
+        program.process.terminate()
+        self.assertEqual(program.end(), 0, program.end_of_log())
+
+    def deploy(self, host, program):
+        address = f'127.0.0.1:{host.raft_port}'
+        check = subprocess.run([program, f'--troupe.check-against={address}'], text=True,
+                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        self.assertEqual(check.returncode, 0, check.stdout)
+        self.stop(host)
+        host.command[3] = program
+        host.start().await_api()
+
+    def test_without_options_it_keeps_its_data_and_prints_a_request_that_works(self):
+        home = nodes.make_dir()
+        service = programs.Program(self, 'env', f'HOME={home}', PLAIN + 'counter').start()
+
+        def first_answer():
+            with contextlib.suppress(ConnectionRefusedError), contextlib.closing(
+                    http.client.HTTPConnection('127.0.0.1', 8201, timeout=120)) as connection:
+                return hosts.call_over(connection, '/counter/example/add', {'amount': 5})
+            return None
+        self.assertEqual(nodes.await_until('an open port', first_answer, 120), (200, 5))
+        self.stop(service)
+        self.assertTrue(os.listdir(f'{home}/.local/share/troupe-services/counter'))
+        service.lines.clear()
+        service.start()
+        nodes.await_until('its greeting', lambda: len(service.lines) == 2, 120)
+        request = service.lines[1].removeprefix('Try: ')
+        self.assertEqual(subprocess.check_output(f'no_proxy=* {request} -s', shell=True), b'5\n')
+
+    def test_both_styles_have_one_document_and_replace_each_other_host_by_host(self):
+        for plain, by_hand in (('counter', 'counter'), ('booking', 'booking_host'),
+                               ('subscriptions', 'subscriptions_host')):
+            with self.subTest(plain):
+                host, = hosts.start(self, '', 1, program=BY_HAND + by_hand)
+                document = host.call('/openapi.json', None, 'GET')
+                for program in PLAIN + plain, BY_HAND + by_hand:
+                    self.deploy(host, program)
+                    self.assertEqual(host.call('/openapi.json', None, 'GET'), document)
+
+    def test_a_run_goes_on_through_a_rollout_of_the_other_style(self):
+        cluster = hosts.start(self, '', 3, program=BY_HAND + 'booking_host')
+        for host in cluster:
+            run = f'/booking/{host.number}/run', {'title': 'opera', 'seats': 30 + host.number}
+            self.assertEqual(host.call(*run, Prefer='wait=1')[0], 202)
+            self.deploy(host, PLAIN + 'booking')
+        for host in cluster:
+            self.assertEqual(host.call(f'/booking/{host.number}/confirm'), (200, {}))
+            self.assertEqual(host.call(f'/booking/{host.number}/result', Prefer='wait=100'),
+                             (200, f'{30 + host.number} tickets'))
+        status, body = cluster[0].call('/booking/late/run', {'title': 'opera', 'seats': 5})
+        self.assertEqual((status, body['error']), (422, "the step 'reserve' has failed: sold out"))
+
+    def test_a_timer_of_the_other_style_fires_and_a_client_calls_methods(self):
+        host, = hosts.start(self, '', 1, program=BY_HAND + 'subscriptions_host')
+        host.call('/account/ann/credit', {'cents': 250})
+        host.call('/subscription/ann/subscribe')
+        self.deploy(host, PLAIN + 'subscriptions')
+        nodes.await_until('a renewal', lambda: host.call('/account/ann/view') == (200, 50), 120)
+        self.assertEqual(host.call('/account/ann/debit', {'cents': 1})[0], 404)
+        self.assertEqual(
+            subprocess.check_output([PLAIN + 'client', f'127.0.0.1:{host.raft_port}'], text=True),
+            '50\nnot enough money\n')
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -4,6 +4,7 @@
 #include "actors/entities/handle/key_router.h"
 #include "actors/entities/handle_description.h"
 #include "actors/exactly_once.h"
+#include "actors/programs/effects/call_courier.h"
 #include "actors/programs/typed_front.h"
 #include "actors/replicated/actor_machine.h"
 #include "testing/simulator/cluster/scenario.h"
@@ -91,6 +92,18 @@ caf::actor actor_guests::open_handle(std::vector<peer_actor> servers,
   auto o = next_front_options(of_client);
   o.servers = std::move(servers);
   return keep(front::start(system(), std::move(o)));
+}
+
+caf::actor_addr actor_guests::open_two_shards(const actor_description& of_client) {
+  const auto& groups = where().nodes.groups();
+  return open_entities({links_to(groups.at(0)), links_to(groups.at(1))}, of_client).address();
+}
+
+void actor_guests::add_shards_as_call_targets(raft replica, size_t count) const {
+  for (size_t i = 0; i < count; ++i)
+    replica.extension<call_targets>().add(
+        entity_detail::group_of_shard(i),
+        [links = links_to(where().nodes.groups().at(i))] { return links; });
 }
 
 caf::actor actor_guests::open_entities(const std::vector<std::vector<peer_actor>>& shards,

@@ -70,6 +70,9 @@ class actor_guests : public guests {
   // `shards` has the servers of each.
   caf::actor open_entities(const std::vector<std::vector<peer_actor>>& shards,
                            const actor_description& of_client);
+  // These two are for shards that are the hosts' groups, in their order.
+  caf::actor_addr open_two_shards(const actor_description& of_client);
+  void add_shards_as_call_targets(raft replica, size_t count) const;
   front::options next_front_options(const actor_description& of_client);
 
   // Repeats a request that a full disk has refused, or a new shard that has not heard all hosts yet

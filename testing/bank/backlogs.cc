@@ -11,7 +11,6 @@
 #include "actors/command_format.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/programs/description/own_request.h"
-#include "actors/programs/effects/call_courier.h"
 #include "actors/replicated/couriers.h"
 #include "proto/trace.h"
 #include "testing/bank/actor_guests.h"
@@ -137,7 +136,7 @@ class backlog_guests final : public actor_guests, backlog::observer {
 
   caf::actor_addr connect() {
     const auto& client = entity_detail::handle_description<backlog::worker>::get();
-    return open_entities({links_to(group_of(0)), links_to(group_of(1))}, client).address();
+    return open_two_shards(client);
   }
 
   void start_clients() override {
@@ -149,9 +148,7 @@ class backlog_guests final : public actor_guests, backlog::observer {
   }
 
   void attend(raft replica) override {
-    for (size_t i = 0; i < shard_count; ++i)
-      replica.extension<call_targets>().add(entity_detail::group_of_shard(i),
-                                            [links = links_to(group_of(i))] { return links; });
+    add_shards_as_call_targets(replica, shard_count);
     attach_couriers(system(), replica, program(), nullptr);
   }
 

@@ -8,7 +8,6 @@
 
 #include "actors/entities/tasks/task_courier.h"
 #include "actors/entities/tasks/task_runner.h"
-#include "actors/programs/effects/call_courier.h"
 #include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/couriers.h"
 #include "testing/bank/actor_guests.h"
@@ -59,21 +58,14 @@ class buyers final : public actor_guests {
   }
 
  private:
-  template <class E>
-  caf::actor_addr connect() {
-    const auto& groups = where().nodes.groups();
-    return open_entities({links_to(groups.at(0)), links_to(groups.at(1))},
-                         entity_detail::handle_description<E>::get())
-        .address();
-  }
-
   void inspect_all_groups() override { compare_digests(where().nodes); }
 
   void start_clients() override {
     stores_.begin(where());
-    purchases_ = connect<workflow<orders::first_purchase>>();
+    purchases_ =
+        open_two_shards(entity_detail::handle_description<workflow<orders::first_purchase>>::get());
     for (const int number : {0, 1}) {
-      stocks_ = connect<stock>();
+      stocks_ = open_two_shards(entity_detail::handle_description<stock>::get());
       for (const auto* item : {"tea", "cup"}) watch(item, number);
     }
     go_on();
@@ -81,10 +73,7 @@ class buyers final : public actor_guests {
   }
 
   void attend(raft replica) override {
-    for (size_t i = 0; i < stock::shard_count; ++i)
-      replica.extension<call_targets>().add(
-          entity_detail::group_of_shard(i),
-          [links = links_to(where().nodes.groups().at(i))] { return links; });
+    add_shards_as_call_targets(replica, stock::shard_count);
     const auto& release = releases_.program_at(replica.id());
     attach_couriers(system(), replica, release, nullptr);
     if (!worker_) start_worker();

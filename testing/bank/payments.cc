@@ -9,7 +9,6 @@
 #include "actors/entities/tasks/task_courier.h"
 #include "actors/entities/tasks/task_runner.h"
 #include "actors/entities/tasks/task_worker.h"
-#include "actors/programs/effects/call_courier.h"
 #include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/couriers.h"
 #include "testing/bank/deployment.h"
@@ -213,10 +212,7 @@ class payers final : public actor_guests {
   }
 
   void attend(raft replica) override {
-    for (size_t i = 0; i < payments::first_release::shard_count; ++i)
-      replica.extension<call_targets>().add(
-          entity_detail::group_of_shard(i),
-          [links = links_to(where().nodes.groups().at(i))] { return links; });
+    add_shards_as_call_targets(replica, payments::first_release::shard_count);
     attach_couriers(system(), replica, releases_.program_at(replica.id()), nullptr);
     serve_tasks_at(replica, releases_.program_at(replica.id()));
   }

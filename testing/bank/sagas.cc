@@ -7,7 +7,6 @@
 
 #include "actors/entities/tasks/task_courier.h"
 #include "actors/entities/tasks/task_runner.h"
-#include "actors/programs/effects/call_courier.h"
 #include "actors/protocol/messages/task_messages.h"
 #include "actors/replicated/couriers.h"
 #include "testing/bank/actor_guests.h"
@@ -44,26 +43,15 @@ class saga_callers final : public actor_guests {
     for (const auto& [run, of_tasks] : tasks_) check(run, of_tasks);
   }
 
-  template <class E>
-  caf::actor_addr connect() {
-    const auto& groups = where().nodes.groups();
-    return open_entities({links_to(groups.at(0)), links_to(groups.at(1))},
-                         entity_detail::handle_description<E>::get())
-        .address();
-  }
-
   void start_clients() override {
     stores_.begin(where());
-    runs_ = connect<workflow<sagas::saga>>();
-    records_ = connect<sagas::record>();
+    runs_ = open_two_shards(entity_detail::handle_description<workflow<sagas::saga>>::get());
+    records_ = open_two_shards(entity_detail::handle_description<sagas::record>::get());
     go_on();
   }
 
   void attend(raft replica) override {
-    for (size_t i = 0; i < sagas::saga::shard_count; ++i)
-      replica.extension<call_targets>().add(
-          entity_detail::group_of_shard(i),
-          [links = links_to(where().nodes.groups().at(i))] { return links; });
+    add_shards_as_call_targets(replica, sagas::saga::shard_count);
     attach_couriers(system(), replica, program(), nullptr);
     if (!worker_) start_worker();
     const auto& board = replica.extension<other_groups_of_host>().workers;

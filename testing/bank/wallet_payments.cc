@@ -11,7 +11,6 @@
 #include "actors/entities.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/programs/description/own_request.h"
-#include "actors/programs/effects/call_courier.h"
 #include "actors/replicated/couriers.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/bank/deployment.h"
@@ -77,9 +76,7 @@ class wallet_owners final : public actor_guests {
   }
 
   void attend(raft replica) override {
-    for (size_t i = 0; i < used_shards; ++i)
-      replica.extension<call_targets>().add(entity_detail::group_of_shard(i),
-                                            [links = links_to(group_of(i))] { return links; });
+    add_shards_as_call_targets(replica, used_shards);
     attach_couriers(system(), replica, program(), nullptr);
   }
 

@@ -118,11 +118,8 @@ struct message_lists<T> {
 // What a workflow receives is in the body of `run`, where reflection cannot look.
 template <entity_detail::has_function W>
 struct message_lists<W> {
-  static constexpr auto received() {
-    if constexpr (lists_messages<W>) return typename W::messages();
-    else return types<>();
-  }
-  using all = decltype(types<W, workflow_result, cancel_workflow>() + received());
+  using all = decltype(types<W, workflow_result, cancel_workflow>() +
+                       entity_detail::messages_of_workflow<W>());
   using public_messages = std::conditional_t<has(^^W, mark::http_api), all, types<>>;
 };
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "../../programs/description/response.h"
+#include "../../programs/description/struct_options.h"
 
 namespace troupe {
 
@@ -23,4 +24,15 @@ struct unanswered {
   bool is_for_earlier_entity = false;            // as in a response
 };
 
+namespace entity_detail {
+
+template <class W>
+constexpr auto messages_of_workflow() {
+  if constexpr (requires { requires is_type_list<typename W::messages>; })
+    return typename W::messages();
+  else
+    return types<>();
+}
+
+}  // namespace entity_detail
 }  // namespace troupe

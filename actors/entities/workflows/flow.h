@@ -22,14 +22,6 @@ class flow;
 
 namespace entity_detail {
 
-template <class W>
-constexpr auto messages_of_workflow() {
-  if constexpr (requires { requires is_type_list<typename W::messages>; })
-    return typename W::messages();
-  else
-    return types<>();
-}
-
 // What `get` returns for a `receive`.
 template <class M>
 struct message_or_timeout {};
@@ -71,14 +63,46 @@ step_request task_request(std::string name, const T& task) {
   return request_for(journal_step::kind::task, std::move(name), {}, id_of<task_of<W, T>>(), task);
 }
 
-// Gives `begin` the name of the step, which by default is that of the method, and its message.
-template <class Target, class Begin>
-auto steps_of_methods(std::string name, Begin begin) {
-  return reflection_hooks::caller_of<messages_of<Target>>(
-      [name = std::move(name), begin = std::move(begin)]<class M>(const M& message) {
-        return begin(name.empty() ? M::troupe_step_name() : name, message);
-      });
-}
+// With reflect.h, a call or task may leave out its message, and name a method instead. That is then
+// the name of a step without one: `w.call<show>(key).reserve(2)`, `w.run<mailer>().send(text)`.
+// `Steps` is the derived class, which takes the message.
+template <class Steps>
+class method_steps {
+ public:
+  template <class Target>
+  [[nodiscard]] auto call(std::string name, std::string key) {
+    return methods_of<Target>(
+        std::move(name), [key = std::move(key)](Steps& steps, std::string step, const auto& m) {
+          return steps.template call<Target>(std::move(step), key, m);
+        });
+  }
+  template <class Target>
+  [[nodiscard]] auto call(std::string key) {
+    return call<Target>("", std::move(key));
+  }
+  template <class Worker>
+  [[nodiscard]] auto run(std::string name = {}) {
+    return methods_of<Worker>(std::move(name),
+                              [](Steps& steps, std::string step, const auto& task) {
+                                return steps.run(std::move(step), task);
+                              });
+  }
+
+ private:
+  friend Steps;
+  method_steps() = default;
+
+  // The result may outlive this object, as in `auto seats = w.on_undo().call<show>(key)`.
+  template <class Target>
+  auto methods_of(std::string name, auto begin) {
+    return reflection_hooks::caller_of<messages_of<Target>>(
+        [&pass = static_cast<Steps*>(this)->pass_, name = std::move(name),
+         begin = std::move(begin)]<class M>(const M& message) {
+          Steps steps(pass);
+          return begin(steps, name.empty() ? M::troupe_step_name() : name, message);
+        });
+  }
+};
 
 // A value that cannot be decoded again would fail each write of the run.
 template <class T>
@@ -127,10 +151,10 @@ class step {
 
 // `W` is the workflow's struct.
 template <class W>
-class flow {
+class flow : public entity_detail::method_steps<flow<W>> {
  public:
   // Steps that undo others. They run only if the function ends with an exception, or calls undo().
-  class undo_steps {
+  class undo_steps : public entity_detail::method_steps<undo_steps> {
    public:
     template <class Target, class M>
     void call(std::string name, std::string key, const M& message) {
@@ -140,28 +164,12 @@ class flow {
     void run(std::string name, const T& task) {
       pass_.add_undo(entity_detail::task_request<W>(std::move(name), task));
     }
-    // As in flow.
-    template <class Target>
-    [[nodiscard]] auto call(std::string name, std::string key) {
-      return entity_detail::steps_of_methods<Target>(
-          std::move(name), [self = *this, key = std::move(key)](std::string step, const auto& m) {
-            undo_steps(self).template call<Target>(std::move(step), key, m);
-          });
-    }
-    template <class Target>
-    [[nodiscard]] auto call(std::string key) {
-      return call<Target>("", std::move(key));
-    }
-    template <class Worker>
-    [[nodiscard]] auto run(std::string name = {}) {
-      return entity_detail::steps_of_methods<Worker>(
-          std::move(name), [self = *this](std::string step, const auto& task) {
-            undo_steps(self).run(std::move(step), task);
-          });
-    }
+    using entity_detail::method_steps<undo_steps>::call;
+    using entity_detail::method_steps<undo_steps>::run;
 
    private:
     friend flow;
+    friend entity_detail::method_steps<undo_steps>;
     explicit undo_steps(entity_detail::replay& pass) : pass_(pass) {}
     entity_detail::replay& pass_;
   };
@@ -193,25 +201,8 @@ class flow {
     return begin<typename entity_detail::task_result<T>::type>(
         entity_detail::task_request<W>(std::move(name), task));
   }
-  // With reflect.h, those two may leave out their message, and name a method instead. That is then
-  // the name of a step without one: `w.call<show>(key).reserve(2)`, `w.run<mailer>().send(text)`.
-  template <class Target>
-  [[nodiscard]] auto call(std::string name, std::string key) {
-    return entity_detail::steps_of_methods<Target>(
-        std::move(name), [this, key = std::move(key)](std::string step, const auto& m) {
-          return this->call<Target>(std::move(step), key, m);
-        });
-  }
-  template <class Target>
-  [[nodiscard]] auto call(std::string key) {
-    return call<Target>("", std::move(key));
-  }
-  template <class Worker>
-  [[nodiscard]] auto run(std::string name = {}) {
-    return entity_detail::steps_of_methods<Worker>(
-        std::move(name),
-        [this](std::string step, const auto& task) { return this->run(std::move(step), task); });
-  }
+  using entity_detail::method_steps<flow>::call;
+  using entity_detail::method_steps<flow>::run;
   // Starts the run of another workflow, or joins it. The step's answer is the result of that run.
   template <class Child>
   step<typename workflow<Child>::stored_result> start(std::string name, std::string key,
@@ -293,6 +284,7 @@ class flow {
   }
 
  private:
+  friend entity_detail::method_steps<flow>;
   using kind = entity_detail::journal_step::kind;
 
   template <class T>

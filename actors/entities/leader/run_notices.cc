@@ -7,7 +7,7 @@ namespace troupe::entity_detail {
 
 std::string notify_run(outcome_maker& maker, const entity_id& run, const workflow_timer& notice) {
   const auto& program = maker.draft().program();
-  if (const auto* type = program.find(run.type); type == nullptr || !type->is_workflow) return {};
+  if (!program.is_workflow(run.type)) return {};
   const auto entry = entry_of_timer(program, run, notice);
   const auto handled = maker.handle(program.address(entry).value());
   return handled.error ? compat::to_plain(handled.error).text : "";

@@ -145,6 +145,11 @@ class shard_program {
   // Of the entities and of their rows.
   const std::map<type_hash, entity_type>& types() const { return types_; }
   const entity_type* find(type_hash id) const;
+  // False also for a type that the program lacks, such as that of a client.
+  bool is_workflow(type_hash id) const {
+    const auto* type = find(id);
+    return type != nullptr && type->is_workflow;
+  }
   const entity_type& at(type_hash id) const { return types_.at(id); }
   // `name` is any of a type's names, with or without its namespace.
   absl::StatusOr<type_hash> type_named(const std::string& name) const;

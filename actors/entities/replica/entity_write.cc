@@ -266,13 +266,10 @@ caf::error entity_write::check_callee(const entity_id& to) const {
 // A workflow checks the values that it sends and gets, and names them in its errors.
 caf::error entity_write::check_size_of_call(const entity_id& to, size_t counted,
                                             size_t bytes) const {
-  const auto is_run = [this](const entity_id& end) {
-    const auto* type = program().find(end.type);
-    return type != nullptr && type->is_workflow;
-  };
   if (counted <= entity_limits::call_bytes && bytes <= call_table::max_entry_bytes) return {};
   constexpr size_t of_runs = 4 << 20;
-  const auto limit = is_run(self()) || is_run(to) ? of_runs : entity_limits::call_bytes;
+  const bool has_run = program().is_workflow(self().type) || program().is_workflow(to.type);
+  const auto limit = has_run ? of_runs : entity_limits::call_bytes;
   if (counted <= limit && bytes <= call_table::max_entry_bytes) return {};
   return make_error(raft_errc::too_large, absl::StrCat("a call has at most ", limit, " bytes"));
 }

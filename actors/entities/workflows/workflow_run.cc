@@ -203,10 +203,7 @@ class run_event {
  private:
   const entity_id& sender() const { return write_.message().from; }
   uint64_t hash_of_sender() const { return hash_of_request(sender(), 0, 0); }
-  bool is_from_run() const {
-    const auto* type = write_.program().find(sender().type);
-    return type != nullptr && type->is_workflow;
-  }
+  bool is_from_run() const { return write_.program().is_workflow(sender().type); }
   caf::error check_is_under_way() const {
     if (journal_.phase == run_phase::none) return no_such_run();
     return journal_.is_under_way() ? caf::error() : error_with_status(409, "the run has ended");

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "actors/programs/description/initial_values.h"
+#include "actors/programs/effects/call_table.h"
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
@@ -33,7 +34,15 @@ void shard_program::add_type(entity_type type) {
   type.parsed = codec::schema::parse(type.schema);
   type.has_variable_initial_state =
       type.parsed && has_variable_initial_value(*type.parsed, type.parsed->root());
-  if (type.is_workflow) description_.keyed_types_of_library.insert(type.name);
+  if (type.is_workflow) {
+    description_.keyed_types_of_library.insert(type.name);
+    // A run checks each value that it stores, sends or gets, and names it in its errors.
+    type.limits = {.state_bytes = SIZE_MAX,
+                   .call_bytes = 4 << 20,
+                   .read_row_bytes = SIZE_MAX,
+                   .task_result_bytes = call_table::max_entry_bytes,
+                   .checks_written_states = false};
+  }
   versions_.oldest = std::max(versions_.oldest, type.versions.oldest);
   versions_.newest = std::max(versions_.newest, type.versions.newest);
   if (type.collection)
@@ -56,7 +65,7 @@ void shard_program::add_row_type(type_hash row, const described_type& row_of, en
   builder_.add_sent(row_of);
   auto& owner = types_.at(type.owner);
   type.versions = owner.versions;
-  type.is_workflow = owner.is_workflow;
+  type.limits = owner.limits;
   type.schema = row_of.describe().schema;
   type.parsed = codec::schema::parse(type.schema).value().of_last_field();
   const auto id = owner.rows[row] = id_of_name(type.name);

@@ -38,6 +38,14 @@ struct public_collection {
   const codec::schema* changes = nullptr;  // of those responses
 };
 
+// Those of entity_limits that differ between types. A row has those of its owner.
+struct type_limits {
+  size_t state_bytes = entity_limits::state_bytes, call_bytes = entity_limits::call_bytes;
+  size_t read_row_bytes = entity_limits::read_row_bytes;
+  size_t task_result_bytes = entity_limits::task_bytes;
+  bool checks_written_states = true;
+};
+
 // Or a type of row.
 struct entity_type {
   std::string name;                // in the log
@@ -56,7 +64,8 @@ struct entity_type {
 
   std::string schema = {};
   parsed_schema parsed = {};
-  bool is_workflow = false;                 // or a row of one. These keep bounds of their own
+  bool is_workflow = false;
+  type_limits limits = {};
   bool has_variable_initial_state = false;  // so a write that leaves it is stored too
   std::optional<public_collection> collection = {};
   std::map<type_hash, type_hash> rows = {};  // from the id of each struct to that of its row_of

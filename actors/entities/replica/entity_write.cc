@@ -78,13 +78,12 @@ caf::error check_state(const entity_type& type, std::string_view state) {
     return make_error(raft_errc::invalid,
                       absl::StrCat(type.is_row() ? "the row" : "the state of the entity",
                                    " could not be loaded again"));
-  if (state.size() <= entity_limits::state_bytes || type.is_workflow) return {};
+  if (state.size() <= type.limits.state_bytes) return {};
   const auto size = size_of_value(state, type.parsed);
-  if (size <= entity_limits::state_bytes) return {};
-  return make_error(
-      raft_errc::too_large,
-      absl::StrCat(type.is_row() ? "a row" : "the state of an entity", " has at most ",
-                   entity_limits::state_bytes, " bytes, not ", size));
+  if (size <= type.limits.state_bytes) return {};
+  return make_error(raft_errc::too_large,
+                    absl::StrCat(type.is_row() ? "a row" : "the state of an entity",
+                                 " has at most ", type.limits.state_bytes, " bytes, not ", size));
 }
 
 void handled_message::fail(cause by, caf::error why) {
@@ -263,13 +262,12 @@ caf::error entity_write::check_callee(const entity_id& to) const {
   return make_error(raft_errc::invalid, "it calls a type that is none of the host's entities");
 }
 
-// A workflow checks the values that it sends and gets, and names them in its errors.
+// A call has the greater limit of its two ends.
 caf::error entity_write::check_size_of_call(const entity_id& to, size_t counted,
                                             size_t bytes) const {
-  if (counted <= entity_limits::call_bytes && bytes <= call_table::max_entry_bytes) return {};
-  constexpr size_t of_runs = 4 << 20;
-  const bool has_run = program().is_workflow(self().type) || program().is_workflow(to.type);
-  const auto limit = has_run ? of_runs : entity_limits::call_bytes;
+  auto limit = program().at(self().type).limits.call_bytes;
+  if (const auto* target = program().find(to.type))
+    limit = std::max(limit, target->limits.call_bytes);
   if (counted <= limit && bytes <= call_table::max_entry_bytes) return {};
   return make_error(raft_errc::too_large, absl::StrCat("a call has at most ", limit, " bytes"));
 }
@@ -345,8 +343,8 @@ void entity_write::finish(std::string state) {
                                 std::ranges::none_of(outcome.effects, &entity_effect::is_timer);
   if (needs_no_storage && !type.has_variable_initial_state) return;
   outcome.state = {state_change::kind::whole, std::move(state)};
-  // A workflow has checked each value that it stores.
-  if (!type.is_workflow) made_.fail(cause::limit, check_state(type, outcome.state.bytes));
+  if (type.limits.checks_written_states)
+    made_.fail(cause::limit, check_state(type, outcome.state.bytes));
 }
 
 // Only the calls and tasks remain. The timers have taken ids, so they are added and cancelled.

@@ -55,10 +55,10 @@ void row_write::refuse_unloadable(std::string_view why) {
 
 void row_write::count_read(size_t bytes) {
   read_bytes_ += row_access_bytes + bytes;
-  if (read_bytes_ > entity_limits::read_row_bytes && !shard_.program().at(owner_.type).is_workflow)
-    refuse(make_error(
-        raft_errc::too_large,
-        absl::StrCat("a handler reads at most ", entity_limits::read_row_bytes, " bytes of rows")));
+  if (const auto limit = shard_.program().at(owner_.type).limits.read_row_bytes;
+      read_bytes_ > limit)
+    refuse(make_error(raft_errc::too_large,
+                      absl::StrCat("a handler reads at most ", limit, " bytes of rows")));
 }
 
 void row_write::count_written(size_t bytes) {
@@ -156,7 +156,7 @@ void row_write::put(type_hash type, std::string_view key, std::string row) {
     refuse(make_error(raft_errc::too_large,
                       absl::StrCat("the key of a row has at most ", entity_limits::row_key_bytes,
                                    " bytes, not ", key.size())));
-  if (const auto& described = shard_.program().at(type); !described.is_workflow)
+  if (const auto& described = shard_.program().at(type); described.limits.checks_written_states)
     if (auto why = check_state(described, row)) refuse(std::move(why));
   const auto at = ordered(type, key);
   const auto set = set_of(type).value_or(row_set{shard_.next_generation(type), 0, at, at});

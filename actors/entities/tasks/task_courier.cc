@@ -223,9 +223,7 @@ class task_courier : public courier {
     const auto& a = *e.attempt;
     const auto& o = options_of(a.wrapper);
     const bool is_value = e.result.starts_with(value_follows);
-    // A run checks its answers itself, and names their sizes.
-    if (e.result.size() >
-        (shard_.at(a.owner).is_workflow ? call_table::max_entry_bytes : entity_limits::task_bytes))
+    if (e.result.size() > shard_.at(a.owner).limits.task_result_bytes)
       e.result = is_value ? "" : error_result(make_error(raft_errc::too_large));
     task_report report{a.agenda_id, a.failed_attempts, std::move(e.result),
                        backoff_ms(o, a.failed_attempts, a.task_id),

@@ -11,6 +11,7 @@
 #include "entities/local_shard.h"
 #include "entities/tasks/worker_tasks.h"
 #include "entity.h"
+#include "entity_client.h"
 #include "replicated.h"
 #include "tasks.h"
 
@@ -67,18 +68,27 @@ class entity_world {
   caf::expected<typename Handler::stored_value> ask(std::string key, M message) {
     static_assert(types<Es...>::template has<E>, "this type is none of the world's entities");
     const auto entry = entry_for_entity<E>(std::move(key), std::move(message));
-    const auto result = Handler::is_read ? shard_.read(entry) : shard_.write(entry);
-    shard_.deliver_calls();
+    const auto result = shard_.ask(entry);
     if (auto value = value_in_result<typename Handler::stored_value>(result))
       return *std::move(value);
     return error_in(result);
   }
 
-  // With reflect.h: `world.ask<counter>("k").add(5)`.
+  // With reflect.h: `world.ask<counter>("k").add(5)`, which returns what a client's `get()` does.
   template <class E>
   [[nodiscard]] auto ask(std::string key) {
-    return reflection_hooks::caller_of<messages_of<E>>(
-        [this, key = std::move(key)](auto m) { return this->ask<E>(key, std::move(m)); });
+    return reflection_hooks::caller_of<E, messages_of<E>>(
+        [to = client<E>(), key = std::move(key)](auto m) {
+          return to.call(key, std::move(m)).get();
+        });
+  }
+
+  // For a worker that calls entities. Each call is answered at once, also one that would wait.
+  template <class E>
+  entity_client<E> client() {
+    static_assert(types<Es...>::template has<E>, "this type is none of the world's entities");
+    return entity_client<E>(
+        entity_detail::call_route([this](const std::string& entry) { return shard_.ask(entry); }));
   }
 
   // Lets time pass, at least a millisecond. Each timer fires at its time, and its calls are handled

@@ -31,6 +31,7 @@
 #include "entities/shard.h"
 #include "hosts/host_handle.h"
 #include "replicated_actor.h"
+#include "types/json/json_document.h"
 
 namespace troupe {
 

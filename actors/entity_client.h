@@ -1,5 +1,5 @@
 // Calls to entities from any thread or process, without CAF's API.
-// tools/docs/guide/plain-structs.md is the manual.
+// tools/docs/reference/plain-structs.md is the manual.
 //
 //   const troupe::entity_client<counter> counters({"127.0.0.1:7201"});
 //   std::expected<int64_t, troupe::call_error> sum = counters["k"].add(5).get();  // with reflect.h
@@ -40,7 +40,7 @@ class entity_client {
   }
   // With reflect.h: an object that has the methods of `E`.
   [[nodiscard]] auto operator[](std::string key) const {
-    return reflection_hooks::caller_of<messages_of<E>>(
+    return reflection_hooks::caller_of<E, messages_of<E>>(
         [self = *this, key = std::move(key)](auto m) { return self.call(key, std::move(m)); });
   }
 
@@ -62,6 +62,9 @@ class entity_client {
   }
 
  private:
+  template <class... Es>
+  friend class entity_world;
+
   template <class Parameter, class R = std::remove_cvref_t<Parameter>>
   entity_client wait_for(duration timeout, std::function<bool(Parameter)> is_met) const {
     return entity_client(route_.with_wait(

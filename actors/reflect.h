@@ -1,5 +1,5 @@
 // Services as plain structs: the fields, messages and lists come from reflection.
-// tools/docs/guide/plain-structs.md is the manual.
+// tools/docs/reference/plain-structs.md is the manual.
 //
 //   struct [[=troupe::http_api]] counter {
 //     int64_t value = 0;
@@ -7,7 +7,7 @@
 //   };
 //   int main(int argc, char** argv) { return troupe::serve<counter>(argc, argv); }
 //
-// What a struct declares by hand wins: `inspect`, `messages`, `public_messages` and `timers`.
+// What a struct declares by hand wins: `inspect`, `messages` and `timers`.
 #pragma once
 
 #ifndef __cpp_impl_reflection

@@ -1,4 +1,4 @@
-// The whole `main` of a service. tools/docs/guide/plain-structs.md is the manual.
+// The whole `main` of a service. tools/docs/reference/plain-structs.md is the manual.
 //
 //   int main(int argc, char** argv) { return troupe::serve<counter>(argc, argv); }
 #pragma once
@@ -46,8 +46,11 @@ void add_workers(const group_host& host, Worker worker) {
 // The compiler names the task in its error.
 template <class Task, class... Workers>
 void check_workers_of() {
-  static_assert((0 + ... + int{takes_task<Workers, Task>}) == 1,
-                "pass `serve` exactly one worker for this task");
+  constexpr bool has_one = (0 + ... + int{takes_task<Workers, Task>}) == 1;
+  if constexpr (reflection_hooks::is_method<Task> && !has_one)
+    Task::troupe_refuse_without_worker();
+  else
+    static_assert(has_one, "pass `serve` exactly one worker for this task");
 }
 template <class... Workers, class... Tasks>
 void check_workers(types<Tasks...> /*all*/) {

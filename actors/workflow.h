@@ -16,10 +16,12 @@
 
 #include <chrono>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "entities/client/call_error.h"
 #include "entities/workflows/flow.h"
 #include "entities/workflows/workflow_run.h"
 #include "tasks.h"
@@ -29,8 +31,22 @@ namespace troupe {
 namespace entity_detail {
 
 template <class T>
-concept is_error_result =
-    codec::is_a<T, caf::expected> || codec::is_a<T, std::expected> || std::same_as<T, caf::error>;
+concept is_error_result = codec::is_a<T, caf::expected> || std::same_as<T, caf::error>;
+
+// The error of a std::expected fails the run as an exception does.
+template <class Returned>
+decltype(auto) value_of_run(const Returned& returned) {
+  if constexpr (codec::is_a<Returned, std::expected>) {
+    if (!returned) {
+      const auto why = plain_error_of(error_of_expected(returned));
+      if (why.http_status != 0) throw http_error(why.http_status, why.text);
+      throw std::runtime_error(why.text);
+    }
+    return *returned;
+  } else {
+    return returned;
+  }
+}
 
 // The conditions make the errors name the type.
 template <class W>
@@ -41,7 +57,7 @@ void check_workflow([[maybe_unused]] const W& input, [[maybe_unused]] flow<W>& w
   else if constexpr (noexcept(input.run(w)))
     static_assert(sizeof(W) == 0, "`run` may wait by an exception, so it must not be `noexcept`");
   else if constexpr (is_error_result<decltype(input.run(w))>)
-    static_assert(sizeof(W) == 0, "`run` fails by throwing: let it return a plain value");
+    static_assert(sizeof(W) == 0, "`run` fails by throwing, or by a `std::expected`");
   else if constexpr (codec::is_a<decltype(input.run(w)), step>)
     static_assert(sizeof(W) == 0, "`run` returns a step: call its `get()`");
 }
@@ -53,8 +69,8 @@ template <has_function W>
 struct result_of_workflow<W> {
   using returned =
       std::remove_cvref_t<decltype(std::declval<const W&>().run(std::declval<flow<W>&>()))>;
-  using type =
-      std::conditional_t<is_error_result<returned> || codec::is_a<returned, step>, void, returned>;
+  using type = std::conditional_t<is_error_result<returned> || codec::is_a<returned, step>, void,
+                                  typename value_in<returned>::type>;
 };
 
 template <class W>
@@ -164,11 +180,13 @@ struct workflow {
   static std::string call(entity_detail::replay& pass, std::string_view input) {
     const auto current = codec::decode_stored<W>(input);
     if (!current) pass.stop("it cannot load its input");
-    flow<W> w(pass);
+    flow<W> w(pass, *current);
     entity_detail::check_workflow(*current, w);
     if constexpr (!std::is_void_v<result_type>)
-      return entity_detail::checked_bytes_of<result_type>(current->run(w),
-                                                          "the result could not be decoded again");
+      return entity_detail::checked_bytes_of<result_type>(
+          entity_detail::value_of_run(current->run(w)), "the result could not be decoded again");
+    else if constexpr (requires { current->run(w).error(); })
+      static_cast<void>(entity_detail::value_of_run(current->run(w)));
     else if constexpr (entity_detail::has_function<W>)
       static_cast<void>(current->run(w));
     return "";

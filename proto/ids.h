@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <compare>
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <ostream>
@@ -23,6 +24,8 @@
 
 namespace troupe {
 
+struct log_time_tag;
+
 // A number that cannot be mistaken for another kind of number.
 template <class Tag>
 struct strong {
@@ -37,6 +40,14 @@ struct strong {
   constexpr strong operator-(uint64_t n) const { return strong(value - n); }
   constexpr strong& operator+=(uint64_t n) { return value += n, *this; }
   friend std::ostream& operator<<(std::ostream& out, strong s) { return out << s.value; }
+
+  // A log_time converts to a time point of any unit, rounded down: `sys_days today = fx.now();`.
+  template <class Unit>
+  requires std::same_as<Tag, log_time_tag>
+  // NOLINTNEXTLINE(google-explicit-constructor): both are a time since 1970
+  constexpr operator std::chrono::sys_time<Unit>() const {
+    return std::chrono::sys_time<Unit>(std::chrono::floor<Unit>(std::chrono::milliseconds(value)));
+  }
 };
 
 using term = strong<struct term_tag>;
@@ -56,7 +67,7 @@ using duration = std::chrono::nanoseconds;
 using instant = std::chrono::time_point<std::chrono::steady_clock, duration>;
 // The time of the log, which is equal on all nodes: milliseconds since 1970, by its leaders' clocks
 // (actors/core/log_clock.h).
-using log_time = strong<struct log_time_tag>;
+using log_time = strong<log_time_tag>;
 
 // Identifies a leader: (term, node). Advanced mode orders leaders by both; in standard mode a term
 // has one leader (see actors/core/vote_order.h).

@@ -155,27 +155,30 @@ class entity_effects {
   // `fx.call<account>(key).debit(100)`, `fx.after(10s).renew()`, `fx.run<mailer>().send(text)`.
   template <class Rep, class Period>
   [[nodiscard]] auto after(std::chrono::duration<Rep, Period> delay) {
-    return reflection_hooks::caller_of<decltype(timers_of<E>())>(
+    return reflection_hooks::caller_of<E, decltype(timers_of<E>()), reflection_hooks::use::timer>(
         [this, delay](auto m) { return this->after(delay, std::move(m)); });
   }
   template <class Duration>
   [[nodiscard]] auto at(std::chrono::time_point<std::chrono::system_clock, Duration> when) {
-    return reflection_hooks::caller_of<decltype(timers_of<E>())>(
+    return reflection_hooks::caller_of<E, decltype(timers_of<E>()), reflection_hooks::use::timer>(
         [this, when](auto m) { return this->at(when, std::move(m)); });
   }
+  // At the beginning of that day in UTC.
+  [[nodiscard]] auto at(std::chrono::year_month_day day) { return at(std::chrono::sys_days(day)); }
   template <class Target = E>
   [[nodiscard]] auto call(std::string to) {
-    return reflection_hooks::caller_of<messages_of<Target>>(
+    return reflection_hooks::caller_of<Target, messages_of<Target>>(
         [this, to = std::move(to)](auto m) { return this->call<Target>(to, std::move(m)); });
   }
   template <class Target = E>
   [[nodiscard]] auto notify(std::string to) {
-    return reflection_hooks::caller_of<messages_of<Target>>(
+    return reflection_hooks::caller_of<Target, messages_of<Target>>(
         [this, to = std::move(to)](auto m) { this->notify<Target>(to, std::move(m)); });
   }
   template <class Worker>
   [[nodiscard]] auto run() {
-    return reflection_hooks::caller_of<messages_of<Worker>>(
+    return reflection_hooks::caller_of<Worker, decltype(tasks_of<E>()),
+                                       reflection_hooks::use::task>(
         [this](auto task) { return this->run(std::move(task)); });
   }
 

@@ -54,6 +54,12 @@ std::string local_shard::read(const std::string& entry) {
   return std::string(*results.begin());
 }
 
+std::string local_shard::ask(const std::string& entry) {
+  auto result = program_.types.is_read.at(type_of_entry(entry)) ? read(entry) : write(entry);
+  deliver_calls();
+  return result;
+}
+
 void local_shard::deliver_calls() {
   constexpr int max_passes = 100'000;
   const auto asked = bytes_of({own_request::pending_calls{}, codec::encode(wanted_calls())});

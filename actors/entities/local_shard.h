@@ -22,6 +22,8 @@ class local_shard {
   // Both return the entry's result.
   std::string write(const std::string& entry);
   std::string read(const std::string& entry);
+  // Reads or writes, as the entry's handler does, and then delivers the calls.
+  std::string ask(const std::string& entry);
   // Delivers calls and responses until none is left. Throws std::runtime_error if they never end.
   void deliver_calls();
   // Fires each timer at its time, and delivers its calls then.

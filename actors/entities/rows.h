@@ -11,8 +11,10 @@
 //     fx.rows<line>().put(++last, {m.text});
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <concepts>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -45,6 +47,14 @@ constexpr auto rows_of() {
 template <class K>
 inline constexpr bool is_row_key =
     std::integral<K> || std::is_enum_v<K> || std::same_as<K, std::string>;
+template <codec::has_stored_form K>
+inline constexpr bool is_row_key<K> =
+    is_row_key<typename codec::stored_form<K>::type>&& std::string_view(
+        codec::stored_form<K>::detail) != codec::document_detail;
+template <>
+inline constexpr bool is_row_key<std::vector<std::byte>> = true;
+template <size_t Size>
+inline constexpr bool is_row_key<std::array<std::byte, Size>> = Size > 0;
 template <class Rep, class Period>
 inline constexpr bool is_row_key<std::chrono::duration<Rep, Period>> = std::integral<Rep>;
 template <class Clock, class Duration>
@@ -59,8 +69,8 @@ template <class R>
 struct key_of_row : std::type_identity<uint64_t> {
   static_assert(
       sizeof(R) == 0,
-      "a row needs `using key = ...`: an integer, enum, std::string, time or duration, or "
-      "a pair or tuple of those");
+      "a row needs `using key = ...`: an integer, enum, std::string, bytes, date, time or "
+      "duration, or a strong id, pair or tuple of those");
 };
 template <class R>
 requires is_row_key<typename R::key>

@@ -14,13 +14,14 @@
 namespace troupe::entity_detail {
 namespace {
 
-// A host that has an address or a cluster is deployed: it must not start on an empty folder when
-// its program is renamed, and a load balancer needs its 503 at once.
+// A host that has peers answers 503 while it starts, so that a load balancer tries another. One
+// that has an address is deployed: it must not start on an empty folder when its program is
+// renamed.
 absl::StatusOr<member_options> with_defaults(member_options o, const actor_description& what) {
-  if (!o.address.empty() || !o.cluster.empty() || !o.join.empty() || !o.check_against.empty())
-    return o;
+  if (!o.cluster.empty() || !o.join.empty() || !o.check_against.empty()) return o;
   // Below the listener's own timeout, which would close the connections that have waited.
   o.api.start_wait = std::chrono::seconds(8);
+  if (!o.address.empty()) return o;
   o.address = "127.0.0.1:7201";
   if (o.api.address.empty() && !what.public_messages.empty()) o.api.address = "127.0.0.1:8201";
   if (!o.data_dir.empty()) return o;
@@ -31,18 +32,21 @@ absl::StatusOr<member_options> with_defaults(member_options o, const actor_descr
   return o;
 }
 
-// A read changes nothing, but that of a workflow's result fails before the run.
+// A read changes nothing, and one with few fields is the likeliest to succeed. That of a workflow's
+// result fails before the run.
 std::string example_request(const actor_description& what, const std::string& address) {
   const auto& all = what.public_messages;
-  const auto is_plain_read = [&](const auto& m) {
-    return what.types.is_read.at(m.id) && m.awaits == 0;
-  };
-  const auto read = std::ranges::find_if(all, is_plain_read);
-  const auto& chosen = read != all.end() ? *read : all.front();
+  const auto& chosen = *std::ranges::min_element(all, {}, [&](const auto& m) {
+    const bool is_read = what.types.is_read.at(m.id);
+    if (!is_read || m.awaits != 0) return SIZE_MAX - (is_read ? 0 : 1);
+    return m.message->of_last_field().root().parts.size();
+  });
   const auto operation = json_message(what, chosen).describe("", "key");
-  const auto body = codec::to_json(chosen.message->of_last_field(), "").value_or("{}");
+  const auto body = absl::StrReplaceAll(
+      codec::to_json(chosen.message->of_last_field(), "", {.is_for_caller = true}).value_or("{}"),
+      {{"'", "'\\''"}, {R"("0000-00-00")", R"("2030-01-31")"}, {R"("0000-00")", R"("2030-01")"}});
   return absl::StrCat("curl -w '\\n' ", address, "/", operation.type, "/example/",
-                      operation.message, " -d '", absl::StrReplaceAll(body, {{"'", "'\\''"}}), "'");
+                      operation.message, " -d '", body, "'");
 }
 
 void print_greeting(const member_options& o, const actor_description& what) {

@@ -265,8 +265,7 @@ class shard {
   static void add_task(shard_program& p) {
     using result = typename task_result<T>::type;
     add_wrapper<E, T, task_of<E, T>, result>(p, kind::task).task = id_of<T>();
-    p.add_task_name(
-        log_name_of<T>(), requires { T::troupe_name(); } ? typeid(T).name() : "");
+    p.add_task_name(log_name_of<T>(), reflection_hooks::is_method<T> ? typeid(T).name() : "");
     add_response<E, T, task_of<E, T>, result, E>(p);
   }
 
@@ -288,7 +287,8 @@ class shard {
     p.builder().add_handled(
         described_type::of<Wrapper>(), codec::description_of<Result>(),
         [](std::string_view body) { return codec::decode_stored<Wrapper>(body).has_value(); });
-    if (is_retired_type<E> || decltype(retired_of<E>())::template has<M>)
+    constexpr bool is_retired_method = requires { requires M::troupe_is_retired; };
+    if (is_retired_type<E> || is_retired_method || decltype(retired_of<E>())::template has<M>)
       p.builder().add_retired(id_of<Wrapper>());
     return p.add_message(id_of<Wrapper>(), what, id_of<E>());
   }

@@ -12,9 +12,14 @@ description_builder::description_builder(const std::string& state_name)
   made_->types.public_forms.emplace();
 }
 
+void description_builder::note(const codec::description& described) {
+  made_->mistake.Update(described.mistake);
+  made_->types.own_schemas.emplace(described.schema, &described.with_cpp_names);
+}
+
 void description_builder::set_state(const described_type& state) {
   made_->types.state = state.describe().schema;
-  made_->mistake.Update(state.describe().mistake);
+  note(state.describe());
   made_->describe_again[own_message] = state.describe_anew;
 }
 
@@ -22,7 +27,7 @@ type_hash description_builder::add_type(const described_type& type, const std::s
   const auto& name = made_->all_names.emplace_back(type.name());
   const auto id = id_of_name(name);
   made_->types.messages.emplace(id, message_type{name, type.describe().schema, result});
-  made_->mistake.Update(type.describe().mistake);
+  note(type.describe());
   return id;
 }
 
@@ -33,7 +38,7 @@ void description_builder::add_sent(const described_type& type) {
 void description_builder::add_handled(const described_type& type, const codec::description& result,
                                       bool (*is_readable)(std::string_view body)) {
   const auto id = add_type(type, result.schema);
-  made_->mistake.Update(result.mistake);
+  note(result);
   made_->describe_again[id] = type.describe_anew;
   made_->is_readable[id] = is_readable;
 }
@@ -41,7 +46,7 @@ void description_builder::add_handled(const described_type& type, const codec::d
 void description_builder::add_request(const described_type& type, const codec::description& result,
                                       request_kind kind) {
   kind.type = add_type(type, result.schema);
-  made_->mistake.Update(result.mistake);
+  note(result);
   add_kind(kind);
   add_client_message(type.name());
 }
@@ -71,7 +76,7 @@ void description_builder::add_call(const call_functions& call) {
   made_->calls[call.request] = {call.result->schema, call.response, call.make_response,
                                 call.make_failure};
   made_->lose_result[call.response] = call.lose_result;
-  made_->mistake.Update(call.result->mistake);
+  note(*call.result);
 }
 
 }  // namespace troupe

@@ -53,9 +53,9 @@ class description_builder {
                      [[maybe_unused]] const std::vector<std::string>& names = {}) {
     if constexpr (decltype(public_messages_of<T>())::template has<M>)
       add_public(
-          {id_of<Logged>(), since_version<M>(), &codec::description_of<Logged>().with_cpp_names,
-           &codec::description_of<Result>().with_cpp_names, awaits},
-          {names_of<T>(), names.empty() ? names_of<M>() : names, ignores_unknown_fields<M>,
+          {id_of<Logged>(), since_version_of<M>(), &codec::description_of<Logged>().with_cpp_names,
+           &codec::description_of<Result>().with_cpp_names, awaits, codec::doc_of<T>()},
+          {names_of<T>(), names.empty() ? names_of<M>() : names, takes_unknown_fields<M>,
            has_times_as_text<T>},
           /*is_wrapped=*/!std::same_as<M, Logged>);
   }
@@ -73,6 +73,7 @@ class description_builder {
   void add_call(const call_functions& call);
 
  private:
+  void note(const codec::description& described);
   void add_public(const actor_description::public_message& m, public_form form, bool is_wrapped);
   type_hash add_type(const described_type& type, const std::string& result);
 

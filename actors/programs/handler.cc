@@ -29,4 +29,8 @@ caf::error error_with_text(const std::string& text) {
   return make_error(caf::sec::runtime_error, text);
 }
 
+caf::error error_with_enumerator(const codec::enumerators& names, int64_t value) {
+  return error_with_text(names.contains(value) ? names.at(value) : std::to_string(value));
+}
+
 }  // namespace troupe

@@ -26,21 +26,35 @@ struct value_in : std::type_identity<R> {};
 template <class R>
 struct value_in<caf::expected<R>> : std::type_identity<R> {};
 template <class R, class Error>
-requires(std::is_convertible_v<Error, std::string> ||
-         std::derived_from<Error, caf::error>) struct value_in<std::expected<R, Error>>
-    : std::type_identity<R> {
-};
+struct value_in<std::expected<R, Error>> : std::type_identity<R> {};
 
 // A text counts as the `what()` of an exception does.
 caf::error error_with_text(const std::string& text);
+// Its text is the enumerator's name, or else the number.
+caf::error error_with_enumerator(const codec::enumerators& names, int64_t value);
 
 // Of a caf::expected or std::expected that has no value.
 template <class Expected>
 caf::error error_of_expected(const Expected& failed) {
-  if constexpr (std::is_convertible_v<decltype(failed.error()), std::string>)
-    return error_with_text(failed.error());
-  else
-    return static_cast<const caf::error&>(failed.error());
+  const auto& why = failed.error();
+  using error = std::remove_cvref_t<decltype(why)>;
+  if constexpr (std::derived_from<error, caf::error>) {
+    return static_cast<const caf::error&>(why);
+  } else if constexpr (std::is_convertible_v<error, std::string>) {
+    return error_with_text(why);
+  } else if constexpr (std::derived_from<error, std::exception>) {
+    return error_with_text(why.what());
+  } else if constexpr (requires { std::string(why.message()); }) {
+    return error_with_text(std::string(why.message()));
+  } else if constexpr (requires { std::string(why.text); }) {
+    return error_with_text(std::string(why.text));
+  } else if constexpr (std::is_enum_v<error>) {
+    return error_with_enumerator(codec::enumerators_of<error>(), static_cast<int64_t>(why));
+  } else {
+    static_assert(false,
+                  "the error of a `std::expected` must be a text, an enum or an exception, or have "
+                  "a `text` or a `message()`");
+  }
 }
 
 namespace overloads {

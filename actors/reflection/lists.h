@@ -12,6 +12,18 @@ struct cancel_workflow;
 
 namespace reflection_detail {
 
+// The null reflection unless the type is that of a workflow.
+consteval info function_of_workflow(info type) {
+  for (const info m : members_of(type, any_access))
+    if (has_identifier(m) && identifier_of(m) == "run" && is_public(m) &&
+        (is_function_template(m) || (is_function(m) && parameters_of(m).size() == 1 &&
+                                     is_a(plain_type_of(parameters_of(m)[0]), ^^flow))))
+      return m;
+  for (const info base : bases_of(type, any_access))
+    if (const info found = function_of_workflow(type_of(base)); found != info()) return found;
+  return {};
+}
+
 // The public methods and the handlers of timers, also those of public bases unless they are hidden.
 // A static function counts if it takes effects or a context.
 consteval std::vector<info> handlers_of(info type) {
@@ -26,7 +38,7 @@ consteval std::vector<info> handlers_of(info type) {
   for (const info m : named) {
     const bool is_method = is_template(m) || !is_static_member(m) || identifier_of(m) == "on" ||
                            given_type_of(m) != ^^void;
-    if (is_method && identifier_of(m) != "migrate" &&
+    if (is_method && identifier_of(m) != "migrate" && m != function_of_workflow(type) &&
         (is_public(m) || (is_function(m) && has(m, mark::timer))))
       all.push_back(m);
   }
@@ -34,36 +46,71 @@ consteval std::vector<info> handlers_of(info type) {
 }
 
 consteval std::string why_no_parameter(info p) {
+  if (is_a(plain_type_of(p), ^^flow)) return "is a part of `run`, and no message: make it private";
   if (is_given(p)) return "must take its effects or context last";
   if (is_explicit_object_parameter(p)) return "has an explicit `this`: make it an ordinary method";
   if (!has_identifier(p)) return "needs a name for each parameter, the same in all declarations";
   const auto parameter = "has the parameter `" + std::string(identifier_of(p)) + "`, which ";
   if (has_default_argument(p))
-    return parameter + "has a default that Troupe cannot see: make it a `std::optional`";
+    return parameter + "has a default that Troupe cannot see: write `[[=troupe::defaults_to(VALUE)]]` before it";
+  if (const auto why = why_misplaced(p); !why.empty()) return parameter + why;
   if (is_reference_type(type_of(p)) && !is_const_type(remove_reference(type_of(p))))
     return parameter + "could not change the caller's value: take it by value or `const&`";
   const auto why = why_not_stored(field_type_of(p));
   return why.empty() ? "" : parameter + why;
 }
 
+consteval std::string why_no_handler_of(info message) {
+  if (!is_a(message, ^^response) && !is_a(message, ^^unanswered)) return "";
+  const info request = dealias(template_arguments_of(message)[0]);
+  if (!is_a(request, ^^method)) return "";
+  const info f = extract<info>(template_arguments_of(request)[0]);
+  if (request == substitute(^^method, {std::meta::reflect_constant(as_member(f))})) return "";
+  return "must write `^^" + std::string(identifier_of(f)) + "` without the name of its own class";
+}
+
 consteval std::string why_no_handler(info f, const std::vector<info>& all) {
   if (is_template(f)) return "is a template, which can be no message: make it private";
-  if (identifier_of(f) == "on") return parameters_of(f).empty() ? "takes no message" : "";
+  if (identifier_of(f) == "on")
+    return parameters_of(f).empty() ? "takes no message" : why_no_handler_of(plain_type_of(parameters_of(f)[0]));
   const auto is_namesake = [f](info g) { return g != f && identifier_of(g) == identifier_of(f); };
   if (std::ranges::any_of(all, is_namesake)) return "is overloaded, but a name is one message";
-  if (has(f, mark::timer) && has(f, mark::http_api))
-    return "is the handler of a timer, so it cannot be served over HTTP";
+  if (const auto why = why_misplaced(f); !why.empty()) return std::string(why);
   for (const info p : arguments_of(f))
     if (const auto why = why_no_parameter(p); !why.empty()) return why;
   return "";
 }
 
+consteval std::string_view why_no_message_of_run(info f) {
+  constexpr std::array<std::string_view, 4> taken{"on", "start", "result", "cancel"};
+  if (std::ranges::contains(taken, identifier_of(f))) return "has a name that every workflow needs: rename it";
+  if (!is_const(f) || given_type_of(f) != ^^void || has(f, mark::timer))
+    return "is a message of a workflow, so it must be `const`, and can only return something to `run`";
+  return why_not_stored(dealias(remove_cvref(return_type_of(f)))).empty()
+             ? "" : "returns a pointer or view, which could outlive its message: return the value";
+}
+
+// The message of `on` or `run` is a struct, which has its own declarations.
+consteval bool describes_message(info f) {
+  return std::ranges::any_of(annotations_of(f), [](info a) {
+    const info type = plain_type_of(a);
+    if (type == ^^mark) return extract<mark>(a) != mark::http_api && extract<mark>(a) != mark::timer;
+    return type == ^^doc || type == ^^since_version || type == ^^formerly_named;
+  });
+}
+
 consteval std::string mistake_in_methods(info type) {
   const auto all = handlers_of(type);
-  for (const info f : all)
+  const info run = function_of_workflow(type);
+  for (const info f : all) {
     if (const auto why = why_no_handler(f, all); !why.empty()) return about(f, why);
+    if (const auto why = run != info() ? why_no_message_of_run(f) : ""; !why.empty()) return about(f, why);
+  }
   for (const info m : members_of(type, any_access))
-    if (is_function(m) && has(m, mark::http_api) && !std::ranges::contains(all, m))
+    if (is_function(m) && has_identifier(m) && (m == run || identifier_of(m) == "on") && describes_message(m))
+      return about(m, "has an annotation that has no effect there: declare that in the struct of its message");
+  for (const info m : members_of(type, any_access))
+    if (is_function(m) && m != run && has(m, mark::http_api) && !(is_public(m) && std::ranges::contains(all, m)))
       return about(m, "is private or static, so it cannot be served over HTTP");
   for (const info base : bases_of(type, std::meta::access_context::unprivileged()))
     for (const info hidden : handlers_of(type_of(base)))
@@ -85,11 +132,10 @@ consteval info find(list wanted, info type, info listed_timers) {
                        ? plain_type_of(parameters_of(f)[0])
                        : substitute(^^method, {std::meta::reflect_constant(f)});
     if (is_a(m, ^^response) || is_a(m, ^^unanswered) || std::ranges::contains(found, m)) continue;
-    const bool is_timer = has(f, mark::timer) ||
-                          std::ranges::contains(template_arguments_of(dealias(listed_timers)), m);
-    const bool is_served = has(f, mark::http_api) || has(parent_of(f), mark::http_api);
-    if (is_timer ? wanted == list::timers
-                 : wanted == list::messages || (wanted == list::served && is_served))
+    const bool is_listed_timer = std::ranges::contains(template_arguments_of(dealias(listed_timers)), m);
+    const bool is_timer = is_listed_timer || has(f, mark::timer);
+    const bool is_served = has(f, mark::http_api) || (has(parent_of(f), mark::http_api) && !is_timer);
+    if (wanted == list::timers ? is_timer : is_public(f) && !is_listed_timer && (wanted == list::messages || is_served))
       found.push_back(m);
   }
   return substitute(^^types, found);
@@ -101,33 +147,70 @@ consteval info listed_timers_of() {
   return ^^types<>;
 }
 
-// Of an entity or a worker.
-template <class T>
-struct message_lists {
+// For codec::refuse. A method that names another of its struct makes the lists before the struct's
+// later bodies are compiled. Reflection has then not seen the methods that return `auto`.
+template <class T, size_t Seen>
+void check_methods() {
   static_assert(mistake_in_methods(^^T).empty(), mistake_in_methods(^^T));
+  static_assert(members_of(^^T, any_access).size() == Seen,
+                about(^^T, "names its own methods in calls, timers or steps, so none may return `auto`: write the type"));
+}
+
+// Of an entity, a workflow or a worker.
+template <class T>
+struct method_lists {
+  static_assert(codec::refuse<check_methods<T, members_of(^^T, any_access).size()>>);
   using messages = [:find(list::messages, ^^T, listed_timers_of<T>()):];
-  using public_messages = [:find(list::served, ^^T, listed_timers_of<T>()):];
+  using served = [:find(list::served, ^^T, listed_timers_of<T>()):];
   using timers = [:find(list::timers, ^^T, listed_timers_of<T>()):];
 };
-template <class T>
-  requires(lists_messages<T> && !entity_detail::has_function<T>)
-struct message_lists<T> {
-  using public_messages =
-      std::conditional_t<has(^^T, mark::http_api), typename T::messages, types<>>;
-};
-// What a workflow receives is in the body of `run`, where reflection cannot look.
-template <entity_detail::has_function W>
-struct message_lists<W> {
-  using all = decltype(types<W, workflow_result, cancel_workflow>() +
-                       entity_detail::messages_of_workflow<W>());
-  using public_messages = std::conditional_t<has(^^W, mark::http_api), all, types<>>;
+template <lists_messages T>
+struct method_lists<T> {
+  using served = std::conditional_t<has(^^T, mark::http_api), typename T::messages, types<>>;
 };
 
+// For codec::refuse.
 template <class T>
-struct task_list {};
+void list_beside_annotation() {
+  static_assert(false, about(^^T, "serves all its messages by `troupe::http_api`, so `public_messages` cannot limit them: remove one"));
+}
+
 template <class T>
+constexpr auto listed_public_messages() {
+  if constexpr (requires { requires is_type_list<typename T::public_messages>; }) {
+    using listed = T::public_messages;
+    if constexpr (has(^^T, mark::http_api) &&
+                  listed::size > 0UZ + listed::template has<list_entities> + listed::template has<read_changes>)
+      static_assert(codec::refuse<list_beside_annotation<T>>);
+    return listed();
+  } else {
+    return types<>();
+  }
+}
+
+template <class T>
+constexpr auto public_messages_of_run() {
+  constexpr info run = function_of_workflow(^^T);
+  if constexpr (run != info() && has(^^T, mark::http_api))
+    return types<T, workflow_result, cancel_workflow>();
+  else if constexpr (run != info() && is_function(run) && has(run, mark::http_api))
+    return types<T, workflow_result>();
+  else
+    return types<>();
+}
+
+}  // namespace reflection_detail
+
+template <reflection_detail::of_program T>
+struct reflection_hooks::lists<T> : reflection_detail::method_lists<T> {
+  using public_messages = decltype(reflection_detail::listed_public_messages<T>() +
+                                   reflection_detail::public_messages_of_run<T>() +
+                                   typename reflection_detail::method_lists<T>::served());
+};
+
+template <reflection_detail::of_program T>
   requires is_type_list<typename T::workers>
-struct task_list<T> {
+struct reflection_hooks::task_list<T> {
   static constexpr auto listed() {
     if constexpr (requires { requires is_type_list<typename T::tasks>; }) return typename T::tasks();
     else return types<>();
@@ -136,11 +219,5 @@ struct task_list<T> {
   static auto of_all(types<Workers...> /*all*/) -> decltype((listed() + ... + messages_of<Workers>()));
   using tasks = decltype(of_all(typename T::workers()));
 };
-
-}  // namespace reflection_detail
-
-template <reflection_detail::of_program T>
-struct reflection_hooks::lists<T> : reflection_detail::message_lists<T>,
-                                    reflection_detail::task_list<T> {};
 
 }  // namespace troupe

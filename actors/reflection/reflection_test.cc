@@ -160,8 +160,25 @@ TEST(methods_test, a_method_has_the_log_name_and_schema_of_a_struct_in_its_names
 TEST(methods_test, parameters_contexts_and_errors_reach_their_places) {
   troupe::entity_world<account> world;
   EXPECT_EQ(*world.ask<account>("ann").credit(5), 5);
-  EXPECT_EQ(troupe::to_text(world.ask<account>("ann").debit(6).error()), "http 402: not enough money");
+  EXPECT_THAT(world.ask<account>("ann").debit(6).error(),
+              testing::FieldsAre(troupe::raft_errc::none, 402, "not enough money"));
   EXPECT_EQ(*world.ask<account>("ann").label("of "), "of ann");
+}
+
+struct fake_mailer : mailer {
+  troupe::entity_client<account> accounts;
+
+  std::string send(const std::string& to, const troupe::task_context& task) const {
+    const auto credit = [&] { return accounts.with_idempotency_key(task.id())[to].credit(1).get(); };
+    return std::format("{} and {} for {}", credit().value(), credit().value(), to);
+  }
+};
+
+TEST(methods_test, a_derived_worker_stands_in_for_its_base_and_calls_the_world) {
+  troupe::entity_world<account, subscription> world;
+  ASSERT_TRUE(world.ask<subscription>("ann").subscribe());
+  EXPECT_EQ(world.run_tasks(fake_mailer{{}, world.client<account>()}), 1U);
+  EXPECT_EQ(world.ask<subscription>("ann").view()->back(), "1 and 1 for ann");
 }
 
 TEST(methods_test, timers_calls_notifications_and_tasks_are_methods) {
@@ -208,6 +225,47 @@ TEST(methods_test, rows_are_plain_structs_and_a_base_class_brings_its_methods) {
                             messages<^^book::kind, ^^book::write, ^^book::read>>));
 }
 
+enum class refusal { too_late };
+struct [[=troupe::http_api]] clock {
+  using effects = troupe::entity_effects<clock>;
+  std::vector<std::string> rung;
+
+  auto view() const { return rung; }
+  [[=troupe::timer_handler]] void ring([[=troupe::defaults_to("ding")]] std::string sound,
+                                       std::optional<int32_t> times) {
+    rung.insert(rung.end(), times.value_or(1), sound);
+  }
+  std::expected<void, refusal> stop() const { return std::unexpected(refusal::too_late); }
+  void set(effects& fx) {
+    fx.at(2000y / 1 / 1).ring("dong", 2);
+    fx.call(fx.key()).ring();
+    fx.call(fx.key()).stop();
+  }
+  void on(const troupe::response_to<^^clock::ring>& r) { rung.push_back("after " + r.request.sound); }
+  void on(const troupe::response_to<^^stop>& r) { rung.push_back(r.error_text()); }
+  [[=troupe::is_retired, =troupe::since_version(2), =troupe::ignores_unknown_fields]] void wind([[=troupe::defaults_to(false)]] bool fully) {
+    static_cast<void>(fully);
+  }
+};
+
+TEST(methods_test, a_public_timer_is_a_message_too_and_callers_may_leave_out_defaults) {
+  troupe::entity_world<clock> world;
+  ASSERT_TRUE(world.ask<clock>("c").set());
+  world.advance(1s);
+  EXPECT_THAT(*world.ask<clock>("c").view(),
+              testing::ElementsAre("ding", "after ding", "too_late", "dong", "dong"));
+  EXPECT_FALSE(decltype(troupe::public_messages_of<clock>())::has<troupe::message_of<^^clock::ring>>);
+}
+
+TEST(methods_test, annotations_do_what_the_members_of_a_message_struct_do) {
+  using wind = troupe::entity_detail::request_to<clock, troupe::message_of<^^clock::wind>>;
+  const auto& types = troupe::entity_detail::shard_description<clock>().types;
+  EXPECT_TRUE(types.retired.contains(troupe::id_of<wind>()));
+  EXPECT_TRUE(types.public_forms->at(troupe::id_of<wind>()).ignores_unknown_fields);
+  EXPECT_EQ(wind::since_version, 2U);
+  EXPECT_TRUE(types.public_forms->at(troupe::id_of<wind>()).rules.required_fields.empty());
+}
+
 struct pager {
   void send(std::string to) const { static_cast<void>(to); }
 };
@@ -235,10 +293,11 @@ TEST(methods_test, two_tasks_cannot_share_a_name_and_two_messages_can) {
 // -- workflows ------------------------------------------------------------------------------------
 
 struct [[=troupe::http_api]] purchase {
+  using public_messages = troupe::types<troupe::list_entities>;
   using workers = troupe::types<mailer>;
   uint32_t cents = 0;
 
-  std::string run(troupe::flow<purchase>& w) const {
+  auto run(troupe::flow<purchase>& w) const {
     w.call<account>("ann").debit(cents).get();
     w.on_undo().call<account>("refund", "ann").credit(cents);
     if (cents == 13) w.run<mailer>().bounce().get();
@@ -246,16 +305,44 @@ struct [[=troupe::http_api]] purchase {
   }
 };
 
+struct review {
+  std::string title;
+
+  [[=troupe::http_api]] std::string approve(std::string by) const { return title + " by " + by; }
+  void skip() const {}
+  std::expected<std::string, std::string> run(troupe::flow<review>& w) const {
+    const auto approval = w.receive<^^approve>(1h);
+    if (w.first_of(approval, w.receive<^^review::skip>("skipped", 2h)) == 1) return std::unexpected("skipped");
+    return approval.get().value_or("late");
+  }
+};
+
+TEST(workflow_test, a_run_receives_its_methods) {
+  using reviews = troupe::workflow<review>;
+  troupe::entity_world<reviews> world;
+  for (const auto* key : {"a", "b", "c", "d"}) ASSERT_TRUE(world.ask<reviews>(key).start({"plan"}));
+  ASSERT_TRUE(world.ask<reviews>("a").approve("ann"));
+  ASSERT_TRUE(world.ask<reviews>("b").skip());
+  ASSERT_TRUE(world.ask<reviews>("c").cancel());
+  world.advance(1h);
+  EXPECT_EQ(world.ask<reviews>("a").result(), "plan by ann");
+  EXPECT_EQ(world.ask<reviews>("b").result().error().text, "skipped");
+  EXPECT_EQ(world.ask<reviews>("c").result().error().http_status, 410);
+  EXPECT_EQ(world.ask<reviews>("d").result(), "late");
+  EXPECT_TRUE((std::same_as<reviews::public_messages, messages<^^review::approve>>));
+}
+
 TEST(workflow_test, steps_are_methods_and_have_their_names) {
   using purchases = troupe::workflow<purchase>;
+  static_assert(purchases::public_messages::has<purchase> && purchases::public_messages::size == 4);
   troupe::entity_world<account, purchases> world;
   ASSERT_TRUE(world.ask<account>("ann").credit(20));
   const auto buy = [&](uint32_t cents) {
     const auto key = std::to_string(cents);
-    EXPECT_TRUE(world.ask<purchases>(key, purchase{cents}));
+    EXPECT_TRUE(world.ask<purchases>(key).start({cents}));
     world.run_tasks(mailer{});
-    const auto result = world.ask<purchases>(key, troupe::workflow_result{});
-    return result ? *result : troupe::to_text(result.error());
+    const auto result = world.ask<purchases>(key).result();
+    return result ? *result : result.error().text;
   };
   EXPECT_THAT(buy(13), HasSubstr("the step 'bounce' has failed: no such mailbox"));
   EXPECT_EQ(buy(5), "ann 1");

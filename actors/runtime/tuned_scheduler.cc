@@ -62,6 +62,7 @@ void troupe::runtime::run_quick_actors_in_loop(caf::actor_system_config& config)
 #include <typeinfo>
 #include <vector>
 
+#include "actors/runtime/actor_thread.h"
 #include "actors/runtime/compat/actor.h"
 #include "actors/runtime/loop_broker.h"
 #include "actors/runtime/message_clock.h"
@@ -102,6 +103,7 @@ class loop_queue final : public sleeper {
   void run() {
     const wakeups::deferral deferral(deferred_);
     drop_unused_logger();
+    is_shared_by_actors = true;
     for (int hop = 0; hop < max_hops; ++hop) {
       std::unique_lock lock(mutex_);
       running_.swap(ready_);

@@ -2,6 +2,7 @@
 
 #if !TROUPE_CAF_1
 
+#include "actors/runtime/actor_thread.h"
 #include "actors/runtime/workers.h"
 
 namespace troupe::runtime {
@@ -57,6 +58,7 @@ void worker_policy::internal_enqueue(caf::scheduler::worker<worker_policy>* self
 
 template <>
 void caf::scheduler::worker<troupe::runtime::worker_policy>::run() {
+  troupe::runtime::is_shared_by_actors = true;
   for (;;) {
     auto* job = policy_.dequeue(this);
     troupe::runtime::drop_unused_logger();

@@ -17,6 +17,33 @@ void append_number(std::string& out, uint64_t n) {
   out.push_back(static_cast<char>(n));
 }
 
+// Neither function branches on a byte's value, which is often random.
+void append_byte_numbers(std::string& out, std::span<const std::byte> all) {
+  out.resize_and_overwrite(out.size() + 2 * all.size(), [&, at = out.size()](char* text, size_t) {
+    auto end = at;
+    for (const auto byte : all) {
+      text[end] = static_cast<char>(byte);
+      text[end + 1] = 1;
+      end += 1 + std::to_integer<size_t>(byte >> 7);
+    }
+    return end;
+  });
+}
+
+bool take_byte_numbers(std::string_view& bytes, std::span<std::byte> into) {
+  size_t at = 0;
+  bool fits = true;
+  for (auto& byte : into) {
+    if (at >= bytes.size()) return false;
+    byte = static_cast<std::byte>(bytes[at]);
+    const auto is_long = std::to_integer<size_t>(byte >> 7);
+    fits &= (is_long == 0) | (bytes[std::min(at + 1, bytes.size() - 1)] == 1);
+    at += 1 + is_long;
+  }
+  if (fits) bytes.remove_prefix(at);
+  return fits;
+}
+
 // -- reader --
 
 bool reader::get_all(void* into, void (*get_one)(reader& self, void* into)) {
@@ -62,6 +89,11 @@ std::string_view reader::get_bytes() {
 
 void reader::get_text(std::string& x) { x = get_bytes(); }
 
+void reader::get_byte_vector(std::vector<std::byte>& x) {
+  x.resize(get_size());
+  if (!take_byte_numbers(rest_, x)) fail("a number is too large for a byte, or is missing");
+}
+
 bool reader::begin_field(bool has_initial) {
   if (ok() && rest_.empty() && has_initial && field_ < initial_fields_.size())
     rest_ = initial_fields_[field_];
@@ -77,6 +109,11 @@ void writer::note_field() {
 void writer::put_text(std::string_view text) {
   append_number(out_, text.size());
   out_.append(text);
+}
+
+void writer::put_byte_vector(const std::vector<std::byte>& all) {
+  append_number(out_, all.size());
+  append_byte_numbers(out_, all);
 }
 
 uint64_t writer::take_hash(size_t start) {

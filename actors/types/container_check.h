@@ -16,8 +16,8 @@
 namespace troupe::mistakes {
 
 TROUPE_MISTAKE(document_as_container,
-               "Troupe cannot store a JSON document, or another container of itself: keep its text "
-               "in a `std::string`, or use a struct");
+               "Troupe cannot store this JSON document, or another container of itself: use a "
+               "`troupe::json_document`, or a struct");
 TROUPE_MISTAKE(more_than_elements,
                "Troupe would store only the elements of this container, and lose the rest: use a "
                "standard container, give this type its own `inspect`, or declare "

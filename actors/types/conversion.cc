@@ -116,9 +116,10 @@ class comparison : public walk {
     return from.what < kind::text && from.size < to.size && fits(from, to);
   }
   static bool fits(const schema::type& from, const schema::type& to) {
+    if (from.detail != to.detail) return false;
     if (from.what == kind::unsigned_number && to.what == kind::signed_number)
       return from.size < to.size;
-    if (from.what != to.what || from.detail != to.detail) return false;
+    if (from.what != to.what) return false;
     return from.what == kind::array ? from.size == to.size : from.size <= to.size;
   }
 

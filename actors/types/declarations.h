@@ -77,6 +77,17 @@ std::vector<std::string> former_names_of() {
     return {};
 }
 
+// Whether `T` is a type of the program, in a file that includes reflect.h.
+template <class T>
+concept has_annotations = requires {
+  reflection_hooks::names<T>::doc;
+};
+template <class T>
+constexpr const char* doc_of() {
+  if constexpr (has_annotations<T>) return reflection_hooks::names<T>::doc;
+  return "";
+}
+
 // An enum has a function beside it: `std::map<std::string, speed> former_names(speed)`.
 template <class Enum>
 std::map<std::string, int64_t> former_enumerators_of() {

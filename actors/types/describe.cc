@@ -68,9 +68,20 @@ uint32_t describer::add_type(kind what, uint64_t size, std::string_view detail) 
   return static_cast<uint32_t>(schema_.types.size() - 1);
 }
 
-uint32_t describer::add_part(uint32_t to, uint32_t type) {
-  schema_.types[to].parts.push_back({type});
+uint32_t describer::add_part(uint32_t to, uint32_t type, const char* name) {
+  schema_.types[to].parts.push_back({.type = type, .name = name});
   return to;
+}
+
+uint32_t describer::with_detail(uint32_t index, const char* detail) {
+  schema_.types[index].detail += detail;
+  return index;
+}
+
+uint32_t describer::with_annotations(uint32_t index, bool is_reflected, const char* doc) {
+  schema_.types[index].is_reflected = is_reflected;
+  schema_.types[index].doc = doc;
+  return index;
 }
 
 void describer::add_alternative(uint32_t to, uint32_t type, const std::type_info* named_by,

@@ -79,7 +79,7 @@ class describer : public object_style<describer, false> {
   static const description& describe(void (*add_root)(describer& d));
   uint32_t add_once(const std::type_info& type, void (*add_value)(describer& d));
   uint32_t add_type(kind what, uint64_t size = 0, std::string_view detail = {});
-  uint32_t add_part(uint32_t to, uint32_t type);
+  uint32_t add_part(uint32_t to, uint32_t type, const char* name);
   void add_alternative(uint32_t to, uint32_t type, const std::type_info* named_by,
                        std::vector<std::string> (*former_names)());
   uint32_t name_values(uint32_t of, const std::type_info& type, enumerators names,
@@ -88,6 +88,8 @@ class describer : public object_style<describer, false> {
   void add_to_struct(uint32_t type, std::string_view name, const void* at,
                      void (*append_initial)(std::string& out, const void* at));
   uint32_t end_struct();
+  uint32_t with_detail(uint32_t index, const char* detail);
+  uint32_t with_annotations(uint32_t index, bool is_reflected, const char* doc);
   void note_mistake(const std::type_info& in, const char* text);
   static std::string unit_of(const char* what, intmax_t numerator, intmax_t denominator);
 
@@ -118,7 +120,7 @@ class describer : public object_style<describer, false> {
   template <class T>
   [[gnu::cold, gnu::noinline]] uint32_t add(const T& x) {
     if constexpr (std::is_enum_v<T>)
-      return add_enum<T>();
+      return annotated<T>(add_enum<T>());
     else if constexpr (std::same_as<T, bool>)
       return add_type(kind::boolean, 1);
     else if constexpr (number<T>)
@@ -131,8 +133,17 @@ class describer : public object_style<describer, false> {
       return add_type(kind::text);
     else if constexpr (protobuf<T>)
       return add_protobuf(x);
+    else if constexpr (has_annotations<T>)
+      return annotated<T>(add_compound(x));
     else
       return add_compound(x);
+  }
+
+  template <class T>
+  uint32_t annotated(uint32_t index) {
+    constexpr bool is_reflected =
+        reflection_hooks::hash_of_fields<T> != 0 || !inspectable<T, describer>;
+    return with_annotations(index, has_annotations<T> && is_reflected, doc_of<T>());
   }
 
   template <class T>
@@ -163,12 +174,16 @@ class describer : public object_style<describer, false> {
     } else if constexpr (inspectable<T, describer>) {
       auto& shown = const_cast<T&>(x);  // NOLINT: as CAF's inspectors do
       begin_struct(std::addressof(x), sizeof x, &typeid(T));
-      if constexpr (requires { T::troupe_name(); })
+      if constexpr (reflection_hooks::is_method<T>)
         schema_.types.back().cpp_name = T::troupe_name();
       if constexpr (allows_missing_fields<T>) schema_.types.back().allows_missing_fields = true;
       static_cast<void>(inspect(*this, shown));
       if (!check_inspect(shown)) note_mistake(typeid(T), mistakes::member_left_out::text);
       return end_struct();
+    } else if constexpr (has_stored_form<T>) {
+      static_assert(!inspectable<typename stored_form<T>::type, describer>,
+                    "the member of a strong id must not be a struct");
+      return with_detail(add(stored_form<T>::save(x)), stored_form<T>::detail);
     } else if constexpr (is_a<T, std::chrono::duration> || is_a<T, std::chrono::time_point>) {
       const auto* what = is_a<T, std::chrono::duration> ? "duration" : "time point";
       return wrap<typename T::rep>(kind::structure, 0,
@@ -193,7 +208,8 @@ class describer : public object_style<describer, false> {
   template <class Part>
   uint32_t wrap(kind what, uint64_t size, std::string_view detail = {}) {
     const auto index = add_type(what, size, detail);
-    return add_part(index, add_new<Part>());
+    const bool is_byte = std::same_as<Part, std::byte> && detail.empty();
+    return add_part(index, add_new<Part>(), is_byte ? schema::name_of_byte : "");
   }
 
   template <class... Ts>
@@ -201,7 +217,9 @@ class describer : public object_style<describer, false> {
     const auto index = add_type(kind::variant);
     const auto name = []<class T>(std::type_identity<T>) {
       constexpr bool is_tag = std::is_empty_v<T> && !std::same_as<T, std::monostate>;
-      return inspectable<T, describer> || is_tag || std::is_enum_v<T> ? &typeid(T) : nullptr;
+      constexpr bool is_id = requires { requires* stored_form<T>::detail == 0; };
+      return inspectable<T, describer> || is_tag || is_id || std::is_enum_v<T> ? &typeid(T)
+                                                                               : nullptr;
     };
     (add_alternative(index, add_new<Ts>(), name(std::type_identity<Ts>()), former_names_of<Ts>),
      ...);

@@ -4,6 +4,7 @@
 
 #include <bit>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "object_style.h"
 #include "one_description.h"
@@ -33,6 +35,9 @@ inline std::optional<uint64_t> take_number(std::string_view& bytes) {
   }
   return std::nullopt;
 }
+
+// The same for as many numbers as `into` has bytes. Returns false unless each fits a byte.
+bool take_byte_numbers(std::string_view& bytes, std::span<std::byte> into);
 
 class reader : public object_style<reader, true> {
  public:
@@ -71,6 +76,7 @@ class reader : public object_style<reader, true> {
   size_t get_size();
   std::string_view get_bytes();
   void get_text(std::string& x);
+  void get_byte_vector(std::vector<std::byte>& x);
   // Returns whether the next field of the outermost struct has bytes.
   bool begin_field(bool has_initial);
 
@@ -123,6 +129,10 @@ class reader : public object_style<reader, true> {
     if constexpr (inspectable<T, reader>) {
       static_cast<void>(&has_noted_fields<T>);
       if (!compat::succeeds([&] { return inspect(*this, x); })) fail("inspect refuses the value");
+    } else if constexpr (has_stored_form<T>) {
+      stored_form<T>::load(x, make<typename stored_form<T>::type>());
+    } else if constexpr (std::same_as<T, std::vector<std::byte>>) {
+      get_byte_vector(x);
     } else if constexpr (is_a<T, std::chrono::duration>) {
       x = T(make<typename T::rep>());
     } else if constexpr (is_a<T, std::chrono::time_point>) {

@@ -55,6 +55,10 @@ bool schema::part::has_name(std::string_view any) const {
   return name == any || std::ranges::count(declared.former_names, any) != 0;
 }
 
+bool schema::type::is_protobuf() const {
+  return what == kind::text && !detail.empty() && detail != document_detail;
+}
+
 std::optional<schema> schema::parse(std::string_view bytes) {
   schema s;
   if (!reader(bytes).get_all(s.types) || s.types.empty()) return std::nullopt;
@@ -115,9 +119,8 @@ bool schema::is_optional(const type& t) const {
 }
 
 bool schema::has_opaque_protobuf() const {
-  return std::ranges::any_of(types, [](const type& t) {
-    return t.what == kind::text && !t.detail.empty() && t.message.empty();
-  });
+  return std::ranges::any_of(types,
+                             [](const type& t) { return t.is_protobuf() && t.message.empty(); });
 }
 
 std::vector<counterparts> counterparts_in(const schema& before, const schema& now) {

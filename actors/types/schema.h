@@ -21,6 +21,7 @@ struct declaration {
   bool is_dropped = false;   // no value of it is needed any more, so its type may lose any part
   bool is_optional = false;  // only for request_rules; the bytes do not have it
   bool has_variable_initial_value = false;
+  std::string doc = {};  // for OpenAPI; the bytes do not have it
 
   bool operator==(const declaration&) const = default;
   friend auto inspect(auto& f, declaration& d) {
@@ -30,6 +31,9 @@ struct declaration {
 };
 
 struct schema {
+  // The name of an element, which does not count when two versions are compared.
+  static constexpr char name_of_byte[] = "std::byte";
+
   // The numbers are part of the format.
   enum class kind : uint8_t {
     boolean = 0,
@@ -58,7 +62,7 @@ struct schema {
     kind what = kind::structure;
     uint64_t size = 0;  // bits of a number, elements of an array
     // What else two versions of the type must agree on: the unit of a time, the name of a Protobuf
-    // message, "map" or "set".
+    // message, "map" or "set", or that of a stored_form.
     std::string detail = {};
     std::vector<part> parts = {};
     // Of an enum, and of a Protobuf message. schema::bytes puts these into the `initial` of a
@@ -71,9 +75,16 @@ struct schema {
     // request may have beside `names`, or nothing if it may have any.
     bool allows_missing_fields = false;
     std::optional<std::set<int64_t>> unnamed_enumerators = {};
+    // Nor these: whether the program declares things about the type by annotations, and its text
+    // for OpenAPI.
+    bool is_reflected = false;
+    std::string doc = {};
 
     // A time is described as a struct too, but has a `detail`.
     bool is_plain_struct() const { return what == kind::structure && detail.empty(); }
+    bool is_protobuf() const;
+    // A sequence or array of `std::byte`.
+    bool is_bytes() const { return what >= kind::array && parts.front().name == name_of_byte; }
     friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }
   };
 

@@ -8,6 +8,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "stored_form.h"
+
 namespace troupe::codec {
 
 template <class T, template <class...> class Template>

@@ -23,7 +23,7 @@ class normal_form : public value_walk<normal_form, void> {
     if (has_part(&t, n)) take_part(t, agreed, n);
   }
   void on_text(const type& t, const type* /*agreed*/, std::string_view text) {
-    const bool is_protobuf = !t.detail.empty() && !own_.has_opaque_protobuf();
+    const bool is_protobuf = t.is_protobuf() && !own_.has_opaque_protobuf();
     append_number(out_, text.size());
     append_number(out_, is_protobuf ? hash_of_known_fields(t.message, text) : hash_of(text));
   }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -24,6 +25,8 @@ namespace troupe::codec {
 uint64_t hash_of(std::string_view bytes);
 
 void append_number(std::string& out, uint64_t n);
+// The same for each byte, but faster.
+void append_byte_numbers(std::string& out, std::span<const std::byte> all);
 
 // A whole state as it was at one moment. Its cow_maps are not encoded yet.
 struct image {
@@ -70,6 +73,7 @@ class writer : public object_style<writer, false> {
   // These are in codec.cc, as in the reader.
   void note_field();
   void put_text(std::string_view text);
+  void put_byte_vector(const std::vector<std::byte>& all);
   // Removes the bytes from `start` on, and returns their hash.
   uint64_t take_hash(size_t start);
   void put_sum(uint64_t sum);
@@ -139,6 +143,10 @@ class writer : public object_style<writer, false> {
     if constexpr (inspectable<T, writer>) {
       static_cast<void>(&has_noted_fields<T>);
       static_cast<void>(inspect(*this, const_cast<T&>(x)));  // NOLINT: as CAF's inspectors do
+    } else if constexpr (has_stored_form<T>) {
+      put(stored_form<T>::save(x));
+    } else if constexpr (std::same_as<T, std::vector<std::byte>>) {
+      put_byte_vector(x);
     } else if constexpr (is_a<T, std::chrono::duration>) {
       put(x.count());
     } else if constexpr (is_a<T, std::chrono::time_point>) {

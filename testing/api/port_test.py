@@ -48,7 +48,7 @@ class PortTest(unittest.TestCase):
                 ('entities', f'address=0.0.0.0:{nodes.free_ports()}', 'must be a loopback address'),
                 ('actor', f'token-file={short}', 'line 2: a token has at least 16'),
                 ('actor', f'tls-cert={short}', 'goes with api-tls-key'),
-                ('vault', 'max-connections=1', 'no type of this program has `public_messages`')):
+                ('vault', 'max-connections=1', 'no type of this program has `troupe::http_api`')):
             host, = hosts.make(self, kind, 1, '--troupe.api-' + flag)
             self.assertEqual(host.start().end(), 2)
             self.assertIn(words, host.log())

@@ -431,6 +431,7 @@ set(troupe_library_units
     actors/types/value_hash.cc"
   "actors/types/json/from_json.cc
     actors/types/json/json_breaks.cc
+    actors/types/json/json_document.cc
     actors/types/json/json_form.cc
     actors/types/json/json_parser.cc
     actors/types/json/json_schema.cc
@@ -682,6 +683,7 @@ set(troupe_headers
   "actors/cow_map.h"
   "actors/entities.h"
   "actors/entities/api/entities_api.h"
+  "actors/entities/client/call_error.h"
   "actors/entities/client/call_route.h"
   "actors/entities/client/open_call.h"
   "actors/entities/client/pending_call.h"
@@ -1201,6 +1203,7 @@ set(troupe_headers
   "actors/replicated/typed_state.h"
   "actors/replicated_actor.h"
   "actors/restore.h"
+  "actors/runtime/actor_thread.h"
   "actors/runtime/compat/actor.h"
   "actors/runtime/compat/broker.h"
   "actors/runtime/compat/errors.h"
@@ -1244,6 +1247,7 @@ set(troupe_headers
   "actors/tasks.h"
   "actors/transport.h"
   "actors/transport_network.h"
+  "actors/types/advice.h"
   "actors/types/aggregate.h"
   "actors/types/codec.h"
   "actors/types/compiler_notes.h"
@@ -1255,6 +1259,7 @@ set(troupe_headers
   "actors/types/field_names.h"
   "actors/types/inspect_check.h"
   "actors/types/json/json.h"
+  "actors/types/json/json_document.h"
   "actors/types/json/json_form.h"
   "actors/types/json/json_parser.h"
   "actors/types/json/protobuf_json.h"
@@ -1268,6 +1273,7 @@ set(troupe_headers
   "actors/types/request_rules.h"
   "actors/types/schema.h"
   "actors/types/storable.h"
+  "actors/types/stored_form.h"
   "actors/types/type_list.h"
   "actors/types/value_hash.h"
   "actors/types/value_walk.h"

@@ -75,10 +75,10 @@ class MistakesTest(unittest.TestCase):
                 'valarray', 'shared_ptr', '__int128'))])
 
     def test_the_compiler_names_the_member_of_a_plain_struct_that_cannot_work(self):
-        said = _run('g++', '-fsyntax-only', '-w', _FOLDER + 'reflected.cc', *_flags('--cflags'),
-                    *_REFLECTION).stderr
-        self.assert_says_exactly(re.findall(' error: .*', said),
-                                 _expected('reflected.cc', 'refused'))
+        for file in 'reflected.cc', 'reflected_alone.cc':
+            said = _run('g++', '-fsyntax-only', '-w', _FOLDER + file, *_flags('--cflags'),
+                        *_REFLECTION).stderr
+            self.assert_says_exactly(re.findall(' error: .*', said), _expected(file, 'refused'))
 
     def test_a_program_with_two_descriptions_of_a_struct_does_not_start(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())

@@ -1,9 +1,11 @@
 #include "actors/entities/client/call_route.h"
 
+#include <map>
 #include <mutex>
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/strings/str_cat.h"
 #include "actors/entities/client/open_call.h"
 #include "actors/member_options.h"
 #include "actors/programs/handler.h"
@@ -15,7 +17,6 @@
 #include "proto/check.h"
 
 namespace troupe::entity_detail {
-namespace {
 
 // CAF itself answers for a front that has exited, which may have sent the request before.
 call_error plain_error_of(const caf::error& why) {
@@ -26,6 +27,8 @@ call_error plain_error_of(const caf::error& why) {
       code, http_status_in(why),
       is_raft_error(why) ? compat::to_plain(why).text : codec::bare_text_of_error(to_text(why))};
 }
+
+namespace {
 
 // The sender of all calls of a route. A front keeps the order of each sender.
 class call_sender final : public compat::proxy {
@@ -66,6 +69,23 @@ class call_sender final : public compat::proxy {
 
 }  // namespace
 
+struct call_route::local_target {
+  call_answer answer(const std::string& key, const std::string& entry,
+                     const std::optional<std::string>& idempotency_key) {
+    const auto known = results.find({key, idempotency_key});
+    const auto result = known != results.end() ? known->second : run(entry);
+    if (idempotency_key) results.emplace(std::pair(key, idempotency_key), result);
+    if (result.starts_with(value_follows)) return result.substr(1);
+    return std::unexpected(plain_error_of(error_in(result)));
+  }
+
+  std::function<std::string(const std::string& entry)> run;
+  std::map<std::pair<std::string, std::optional<std::string>>, std::string> results = {};
+};
+
+call_route::call_route(std::function<std::string(const std::string& entry)> run)
+    : local_(std::make_shared<local_target>(std::move(run))) {}
+
 call_route::call_route(const absl::StatusOr<caf::actor>& router, duration request_timeout)
     : router_(router), timeout_(bounded(request_timeout)) {
   if (router.ok()) sender_ = compat::make_proxy<call_sender>(router->home_system());
@@ -80,9 +100,12 @@ std::shared_ptr<open_call> call_route::send(std::string key, std::string entry,
   if (!router_.ok()) refusal = {raft_errc::invalid, 0, std::string(router_.status().message())};
   if (entry.empty()) refusal = {raft_errc::invalid, 0, "the message could not be decoded again"};
   if (*awaited_ != typeid(void) && *awaited_ != result)
-    refusal = {raft_errc::invalid, 0, "the condition takes another type than this result"};
-  if (refusal) {
-    call->finish(std::unexpected(*std::move(refusal)));
+    refusal = {raft_errc::invalid, 0,
+               absl::StrCat("the condition takes `", name_of_type(*awaited_),
+                            "`, but this result has another type: `", name_of_type(result), "`")};
+  if (refusal || local_) {
+    call->finish(refusal ? std::unexpected(*std::move(refusal))
+                         : local_->answer(key, entry, idempotency_key_));
     return call;
   }
   auto request = caf::make_message(std::move(key), std::move(entry));
@@ -103,6 +126,7 @@ call_route call_route::with_wait(duration timeout, condition is_met,
                                  const std::type_info& result) const {
   auto made = *this;
   made.awaited_ = &result;
+  if (local_) return made;
   made.wait_ = bounded(timeout);
   made.waiting_ = untyped::with_wait(
       router_.value_or(nullptr), timeout,

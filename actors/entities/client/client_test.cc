@@ -6,6 +6,7 @@
 #include "actors/entities.h"
 #include "actors/entity_client.h"
 #include "actors/in_process.h"
+#include "actors/runtime/actor_thread.h"
 #include "actors/serve.h"
 #include "actors/workflow.h"
 #include "storage/groups/group_storage.h"
@@ -141,6 +142,21 @@ TEST_F(client_test, a_handler_gets_an_error_in_place_of_a_deadlock) {
   counter::in_handler = [this] { return counters_.call("k", add{1}).get().error().text; };
   EXPECT_THAT(counters_.call("k", misuse{}).get().value(), HasSubstr("use `fx.call`"));
   EXPECT_EQ(counters_.call("k", total{}).get().value(), 0);
+}
+
+TEST_F(client_test, the_value_of_a_failed_call_throws_its_text) {
+  EXPECT_THAT([&] { return counters_.call("k", add{0}).get().value(); },
+              testing::ThrowsMessage<std::exception>("that adds nothing"));
+}
+
+TEST_F(client_test, an_actor_gets_an_error_in_place_of_a_blocked_scheduler) {
+  std::promise<bool> is_tuned;
+  system_.spawn([&] { is_tuned.set_value(troupe::runtime::is_shared_by_actors); });
+  if (!is_tuned.get_future().get()) GTEST_SKIP() << "CAF 1.x runs actors on its own scheduler";
+  const auto endless = counters_.with_wait(1h, [](int64_t /*value*/) { return false; });
+  std::promise<std::string> text;
+  system_.spawn([&] { text.set_value(endless.call("k", total{}).get().error().text); });
+  EXPECT_THAT(text.get_future().get(), HasSubstr("use then() in an actor"));
 }
 
 TEST_F(client_test, a_write_counts_once_for_its_idempotency_key) {

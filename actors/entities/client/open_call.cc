@@ -6,6 +6,7 @@
 
 #include "absl/strings/escaping.h"
 #include "actors/protocol/recorder/machine_activity.h"
+#include "actors/runtime/actor_thread.h"
 #include "proto/check.h"
 #include "proto/trace.h"
 
@@ -67,7 +68,7 @@ void open_call::finish(call_answer answer) {
 call_answer await_answer(open_call& call) {
   std::unique_lock lock(call.mutex_);
   auto refusal = refusal_in_handler();
-  if (!refusal)
+  if (!refusal && !runtime::is_shared_by_actors)
     call.has_ended_.wait_until(lock, call.deadline_, [&] { return call.answer_.has_value(); });
   if (call.answer_) return *call.answer_;
   return std::unexpected(call_error{

@@ -1,4 +1,4 @@
-// A call that is under way, and how it may fail.
+// A call that is under way.
 #pragma once
 
 #include <coroutine>
@@ -8,18 +8,10 @@
 #include <string>
 #include <utility>
 
-#include "../../protocol/messages/errors.h"
 #include "../../types/describe.h"
+#include "call_error.h"
 
 namespace troupe {
-
-struct call_error {
-  // `none` if the handler has refused the call. Only after `outcome_unknown` may it have an effect.
-  raft_errc code = raft_errc::none;
-  int http_status = 0;  // of an http_error or a failed run; otherwise 0
-  std::string text;
-};
-
 namespace entity_detail {
 
 class open_call;
@@ -39,7 +31,7 @@ class [[nodiscard("the call may fail: use get(), then() or co_await")]] pending_
 
   explicit pending_call(std::shared_ptr<entity_detail::open_call> call) : call_(std::move(call)) {}
 
-  // Blocks the thread. In a handler it fails at once.
+  // Blocks the thread. In a handler or an actor it fails at once.
   [[nodiscard]] result get() const { return entity_detail::await_answer(*call_).and_then(decode); }
   // `done(result)` runs on one thread for all callbacks of the process, in the order of the
   // answers.

@@ -80,8 +80,8 @@ class parsed_line {
 
   // The program's `inspect` and `migrate` may throw.
   absl::Status parse(const std::string& line) try {
-    TROUPE_TRY_LET(json object,
-                   codec::parse_json(line, {codec::max_state_depth, max_entity_line_bytes}));
+    json object;
+    TROUPE_TRY(sources_.parse(line, object, {codec::max_state_depth, max_entity_line_bytes}));
     if (object.contains("row_type")) return parse_row(object);
     const json state = take_member(object, "state");
     json timers = take_member(object, "timers"), tasks = take_member(object, "tasks");
@@ -155,7 +155,7 @@ class parsed_line {
     if (reached < type.versions.oldest.value || reached > table->version())
       return wrong_line("it has version ", reached, ", and the shard takes ",
                         version_range(type.versions.oldest.value, table->version()).text());
-    TROUPE_TRY_LET(const auto bytes, codec::from_parsed_json(type.parsed.value(), value));
+    TROUPE_TRY_LET(const auto bytes, codec::from_parsed_json(type.parsed.value(), value, sources_));
     TROUPE_TRY(status_of_error(check_state(type, bytes)));
     // This gives sets and maps the order that they have in a stored state.
     codec::reader from(bytes, codec::max_state_depth);
@@ -180,7 +180,7 @@ class parsed_line {
       return wrong_line("each needs a UUID as its task_id");
     if (!is_task && !e.due_ms)
       return wrong_line("each needs a due_ms; a parked one has none, since it has harmed a host");
-    TROUPE_TRY_LET(auto body, codec::from_parsed_json(type->second.wrapped, message));
+    TROUPE_TRY_LET(auto body, codec::from_parsed_json(type->second.wrapped, message, sources_));
     body.insert(0, is_task ? prefix_of_task(e.task_id, owner) : prefix_of_timer(owner.key, e.id));
     if (!program_.description().is_readable.at(type->first)(body))
       return wrong_line(e.name, " cannot be decoded");
@@ -198,6 +198,7 @@ class parsed_line {
 
   const shard_store& store_;
   const shard_program& program_ = store_.program();
+  codec::json_sources sources_;  // only while the line is parsed
   std::set<uint64_t> ids_;
 };
 

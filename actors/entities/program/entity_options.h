@@ -30,6 +30,8 @@ template <class W>
 constexpr auto messages_of_workflow() {
   if constexpr (requires { requires is_type_list<typename W::messages>; })
     return typename W::messages();
+  else if constexpr (has_found_messages<W>)
+    return messages_of<W>();
   else
     return types<>();
 }

@@ -1,6 +1,8 @@
 #include "actors/entities/program/row_keys.h"
 
 #include <bit>
+#include <span>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -40,40 +42,59 @@ uint64_t take_ordered_number(std::string_view& from, bool is_signed) {
 }
 
 // A text ends with two zeros, and a zero within it is followed by a one.
+void put_ordered_text(std::string_view text, std::string& out) {
+  for (const char c : text) {
+    out += c;
+    if (c == '\0') out += '\1';
+  }
+  out.append(2, '\0');
+}
+
+std::string take_ordered_text(std::string_view& from) {
+  std::string text;
+  for (auto c = take_byte(from); c != 0 || take_byte(from) != 0; c = take_byte(from))
+    text += static_cast<char>(c);
+  return text;
+}
+
 void put_ordered(const codec::schema& all, const codec::schema::type& type, std::string_view& from,
                  std::string& out) {
   if (type.what == key_kind::structure) {
     for (const auto& part : type.parts) put_ordered(all, all.types[part.type], from, out);
     return;
   }
-  const auto n = codec::take_number(from).value_or(0);
-  if (type.what != key_kind::text)
+  const auto n = type.what == key_kind::array ? type.size : codec::take_number(from).value_or(0);
+  if (type.what < key_kind::text)
     return put_ordered_number(n, type.what == key_kind::signed_number, out);
-  for (const char c : from.substr(0, n)) {
-    out += c;
-    if (c == '\0') out += '\1';
-  }
-  from.remove_prefix(n);
-  out.append(2, '\0');
+  if (type.what == key_kind::text)
+    return put_ordered_text(std::exchange(from, from.substr(n)).substr(0, n), out);
+  std::string bytes(n, '\0');
+  const bool is_whole = codec::take_byte_numbers(from, std::as_writable_bytes(std::span(bytes)));
+  TROUPE_CHECK(is_whole, "any other key of a row is bytes");
+  put_ordered_text(bytes, out);
 }
 
 void put_encoded(const codec::schema& all, const codec::schema::type& type, std::string_view& from,
                  std::string& out) {
   if (type.what == key_kind::structure) {
     for (const auto& part : type.parts) put_encoded(all, all.types[part.type], from, out);
-  } else if (type.what != key_kind::text) {
+  } else if (type.what < key_kind::text) {
     codec::append_number(out, take_ordered_number(from, type.what == key_kind::signed_number));
+  } else if (type.what == key_kind::text) {
+    codec::append(out, take_ordered_text(from));
   } else {
-    std::string text;
-    for (auto c = take_byte(from); c != 0 || take_byte(from) != 0; c = take_byte(from))
-      text += static_cast<char>(c);
-    codec::append(out, text);
+    const auto bytes = take_ordered_text(from);
+    if (type.what == key_kind::container) codec::append_number(out, bytes.size());
+    codec::append_byte_numbers(out, std::as_bytes(std::span(bytes)));
   }
 }
 
 // Stored schemas have this text, so it does not use codec::text_of, whose words may change.
 std::string name_of_key(const codec::schema& all, const codec::schema::type& type) {
+  if (type.what <= key_kind::text && !type.detail.empty()) return type.detail;
   if (type.what == key_kind::text) return "string";
+  if (type.what == key_kind::container) return "bytes";
+  if (type.what == key_kind::array) return absl::StrCat(type.size, " bytes");
   if (type.what != key_kind::structure)
     return absl::StrCat(type.what == key_kind::signed_number ? "int" : "uint", type.size);
   const auto add = [&](std::string* out, const auto& part) {

@@ -32,7 +32,7 @@ struct request_to {
   static std::string make_log_name() {
     return absl::StrCat(log_name_of<E>(), "/", log_name_of<M>());
   }
-  static constexpr uint64_t since_version = troupe::since_version<M>().value;
+  static constexpr uint64_t since_version = since_version_of<M>().value;
 
   std::string key;
   entity_id caller;  // its key is empty for a client

@@ -17,8 +17,7 @@ shard_program::shard_program(size_t shard_count)
   description_.why_initial_values_stay =
       ". That would undo each write that has left an entity in its initial state, since such a "
       "write stores nothing. Keep the value, and set the new one in the handler that begins an "
-      "entity. If the value is computed, or all keys that are not stored may get it, write "
-      "`troupe::variable_initial_value(f, x.FIELD);` in `inspect`";
+      "entity. If the value is computed, or all keys that are not stored may get it, ";
   // A write may wait for one such batch of every shard on its host.
   description_.max_timers_per_batch = 256;
 }
@@ -33,7 +32,7 @@ void shard_program::add_type(entity_type type) {
   type.schema = schema_of_entity(description_.types.state, type.name);
   type.parsed = codec::schema::parse(type.schema);
   type.has_variable_initial_state =
-      type.parsed && has_variable_initial_value(*type.parsed, type.parsed->root());
+      type.parsed && any_initial_value_varies(*type.parsed, type.parsed->root());
   if (type.is_workflow) {
     description_.keyed_types_of_library.insert(type.name);
     // A run checks each value that it stores, sends or gets, and names it in its errors.

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <chrono>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -25,13 +26,40 @@ namespace entity_detail {
 // What `get` returns for a `receive`.
 template <class M>
 struct message_or_timeout {};
+template <class W, class M>
+struct method_or_timeout {};
+
 template <class T>
 struct answer_of : std::type_identity<T> {
   using stored = T;
+  static T from(std::optional<T> value, const void* /*input*/) { return std::move(value).value(); }
 };
 template <class M>
 struct answer_of<message_or_timeout<M>> : std::type_identity<std::optional<M>> {
   using stored = M;
+  static auto from(std::optional<M> message, const void* /*input*/) { return message; }
+};
+// The method is `const`, so each pass of the function gets the same from it.
+template <class W, class M>
+struct answer_of<method_or_timeout<W, M>> {
+  using handler = overloads::chosen<W, M, void>;
+  using returned = typename handler::returned;
+  using stored = M;
+  using type = std::conditional_t<std::is_void_v<returned>, bool, std::optional<returned>>;
+
+  static type from(const std::optional<M>& message, const void* input) {
+    if (!message) return {};
+    const auto call = [&] {
+      // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): spares a wrong method a second error
+      return handler::call(const_cast<W&>(*static_cast<const W*>(input)), *message, nullptr);
+    };
+    if constexpr (std::is_void_v<returned>) {
+      call();
+      return true;
+    } else {
+      return call();
+    }
+  }
 };
 
 template <class M>
@@ -41,7 +69,7 @@ step_request request_for(journal_step::kind what, std::string name, entity_id ta
           std::move(name),
           std::move(target),
           wrapper,
-          what == journal_step::kind::task ? machine_version() : since_version<M>(),
+          what == journal_step::kind::task ? machine_version() : since_version_of<M>(),
           &codec::description_of<M>().with_cpp_names,
           codec::encode(message)};
 }
@@ -66,12 +94,12 @@ step_request task_request(std::string name, const T& task) {
 // With reflect.h, a call or task may leave out its message, and name a method instead. That is then
 // the name of a step without one: `w.call<show>(key).reserve(2)`, `w.run<mailer>().send(text)`.
 // `Steps` is the derived class, which takes the message.
-template <class Steps>
+template <class W, class Steps>
 class method_steps {
  public:
   template <class Target>
   [[nodiscard]] auto call(std::string name, std::string key) {
-    return methods_of<Target>(
+    return methods_of<Target, messages_of<Target>, reflection_hooks::use::message>(
         std::move(name), [key = std::move(key)](Steps& steps, std::string step, const auto& m) {
           return steps.template call<Target>(std::move(step), key, m);
         });
@@ -82,10 +110,10 @@ class method_steps {
   }
   template <class Worker>
   [[nodiscard]] auto run(std::string name = {}) {
-    return methods_of<Worker>(std::move(name),
-                              [](Steps& steps, std::string step, const auto& task) {
-                                return steps.run(std::move(step), task);
-                              });
+    return methods_of<Worker, decltype(tasks_of<W>()), reflection_hooks::use::task>(
+        std::move(name), [](Steps& steps, std::string step, const auto& task) {
+          return steps.run(std::move(step), task);
+        });
   }
 
  private:
@@ -93,14 +121,22 @@ class method_steps {
   method_steps() = default;
 
   // The result may outlive this object, as in `auto seats = w.on_undo().call<show>(key)`.
-  template <class Target>
+  template <class Owner, class Messages, reflection_hooks::use Use>
   auto methods_of(std::string name, auto begin) {
-    return reflection_hooks::caller_of<messages_of<Target>>(
-        [&pass = static_cast<Steps*>(this)->pass_, name = std::move(name),
+    const auto& self = static_cast<Steps&>(*this);
+    return reflection_hooks::caller_of<Owner, Messages, Use>(
+        [&pass = self.pass_, &input = self.input_, name = std::move(name),
          begin = std::move(begin)]<class M>(const M& message) {
-          Steps steps(pass);
-          return begin(steps, name.empty() ? M::troupe_step_name() : name, message);
+          Steps steps(pass, input);
+          return begin(steps, name.empty() ? step_name_of<M>() : name, message);
         });
+  }
+  template <class M>
+  static std::string step_name_of() {
+    if constexpr (reflection_hooks::is_method<M>)
+      return M::troupe_step_name();
+    else
+      return codec::without_namespace(log_name_of<M>());
   }
 };
 
@@ -125,10 +161,7 @@ class step {
     if constexpr (!std::same_as<T, std::monostate>) {
       auto value = bytes ? codec::decode_stored<stored>(*bytes) : std::nullopt;
       if (bytes && !value) pass_->stop("it cannot load the answer of '" + name() + "'");
-      if constexpr (std::same_as<T, stored>)
-        return std::move(value).value();
-      else
-        return value;
+      return entity_detail::answer_of<T>::from(std::move(value), input_);
     }
   }
   // Waits too, and returns whether `get` throws step_failed.
@@ -143,18 +176,20 @@ class step {
   template <class W>
   friend class flow;
 
-  step(entity_detail::replay& pass, size_t position) : pass_(&pass), position_(position) {}
+  step(entity_detail::replay& pass, size_t position, const void* input = nullptr)
+      : pass_(&pass), position_(position), input_(input) {}
 
   entity_detail::replay* pass_;
   size_t position_;
+  const void* input_;  // the workflow's struct
 };
 
 // `W` is the workflow's struct.
 template <class W>
-class flow : public entity_detail::method_steps<flow<W>> {
+class flow : public entity_detail::method_steps<W, flow<W>> {
  public:
   // Steps that undo others. They run only if the function ends with an exception, or calls undo().
-  class undo_steps : public entity_detail::method_steps<undo_steps> {
+  class undo_steps : public entity_detail::method_steps<W, undo_steps> {
    public:
     template <class Target, class M>
     void call(std::string name, std::string key, const M& message) {
@@ -164,17 +199,18 @@ class flow : public entity_detail::method_steps<flow<W>> {
     void run(std::string name, const T& task) {
       pass_.add_undo(entity_detail::task_request<W>(std::move(name), task));
     }
-    using entity_detail::method_steps<undo_steps>::call;
-    using entity_detail::method_steps<undo_steps>::run;
+    using entity_detail::method_steps<W, undo_steps>::call;
+    using entity_detail::method_steps<W, undo_steps>::run;
 
    private:
     friend flow;
-    friend entity_detail::method_steps<undo_steps>;
-    explicit undo_steps(entity_detail::replay& pass) : pass_(pass) {}
+    friend entity_detail::method_steps<W, undo_steps>;
+    undo_steps(entity_detail::replay& pass, const W& input) : pass_(pass), input_(input) {}
     entity_detail::replay& pass_;
+    const W& input_;
   };
 
-  explicit flow(entity_detail::replay& pass) : pass_(pass) {}
+  flow(entity_detail::replay& pass, const W& input) : pass_(pass), input_(input) {}
   flow(const flow&) = delete;
   flow& operator=(const flow&) = delete;
 
@@ -201,8 +237,8 @@ class flow : public entity_detail::method_steps<flow<W>> {
     return begin<typename entity_detail::task_result<T>::type>(
         entity_detail::task_request<W>(std::move(name), task));
   }
-  using entity_detail::method_steps<flow>::call;
-  using entity_detail::method_steps<flow>::run;
+  using entity_detail::method_steps<W, flow>::call;
+  using entity_detail::method_steps<W, flow>::run;
   // Starts the run of another workflow, or joins it. The step's answer is the result of that run.
   template <class Child>
   step<typename workflow<Child>::stored_result> start(std::string name, std::string key,
@@ -230,12 +266,22 @@ class flow : public entity_detail::method_steps<flow<W>> {
   [[nodiscard(
       "this step takes a message only in `get`")]] step<entity_detail::message_or_timeout<M>>
   receive(std::string name, std::chrono::duration<Rep, Period> timeout) {
-    static_assert(decltype(entity_detail::messages_of_workflow<W>())::template has<M>,
-                  "list this type in `messages`");
-    return begin<entity_detail::message_or_timeout<M>>({.what = kind::receive,
-                                                        .name = std::move(name),
-                                                        .target = {id_of<M>(), ""},
-                                                        .delay = timer_delay::of(timeout)});
+    return begin_receiving<entity_detail::message_or_timeout<M>>(std::move(name),
+                                                                 timer_delay::of(timeout));
+  }
+  // With reflect.h, the message may be a method of `W`: `w.receive<^^approve>(1h)`. `get` calls it,
+  // and returns its result in a `std::optional`, or `true` if it has none.
+  template <auto Method, class Rep, class Period>
+  [[nodiscard("this step takes a message only in `get`")]] auto receive(
+      std::string name, std::chrono::duration<Rep, Period> timeout) {
+    using message = typename reflection_hooks::message<Method>::type;
+    return begin_receiving<entity_detail::method_or_timeout<W, message>>(std::move(name),
+                                                                         timer_delay::of(timeout));
+  }
+  template <auto Method, class Rep, class Period>
+  [[nodiscard("this step takes a message only in `get`")]] auto receive(
+      std::chrono::duration<Rep, Period> timeout) {
+    return receive<Method>(reflection_hooks::message<Method>::type::troupe_step_name(), timeout);
   }
 
   // Each replay gets the value of the first.
@@ -271,7 +317,7 @@ class flow : public entity_detail::method_steps<flow<W>> {
     }
   }
 
-  undo_steps on_undo() { return undo_steps(pass_); }
+  undo_steps on_undo() { return undo_steps(pass_, input_); }
   // Cancels the tasks and children that are under way, and waits for those and for the calls. Then
   // it runs the undo steps, one at a time and the last one first. No cancellation interrupts that.
   void undo() { pass_.undo(); }
@@ -284,12 +330,23 @@ class flow : public entity_detail::method_steps<flow<W>> {
   }
 
  private:
-  friend entity_detail::method_steps<flow>;
+  friend entity_detail::method_steps<W, flow>;
   using kind = entity_detail::journal_step::kind;
 
   template <class T>
   step<T> begin(entity_detail::step_request request) {
-    return {pass_, pass_.begin(std::move(request))};
+    return {pass_, pass_.begin(std::move(request)), std::addressof(input_)};
+  }
+  template <class T, class M = typename entity_detail::answer_of<T>::stored>
+  step<T> begin_receiving(std::string name, timer_delay timeout) {
+    // Reflection has its own sentences about a method.
+    static_assert(decltype(entity_detail::messages_of_workflow<W>())::template has<M> ||
+                      (reflection_hooks::is_method<M> && !lists_messages<W>),
+                  "list this type in `messages`");
+    return begin<T>({.what = kind::receive,
+                     .name = std::move(name),
+                     .target = {id_of<M>(), ""},
+                     .delay = timeout});
   }
   template <class T>
   static std::vector<size_t> positions_of(const std::vector<step<T>>& steps) {
@@ -300,6 +357,7 @@ class flow : public entity_detail::method_steps<flow<W>> {
   }
 
   entity_detail::replay& pass_;
+  const W& input_;
 };
 
 }  // namespace troupe

@@ -42,8 +42,9 @@ struct api_operation {
   bool is_read = false;
   // Further names for the path, which the document does not have.
   std::vector<std::string> former_types = {}, former_messages = {};
-  std::string schemas = "{}";         // JSON, for the components of OpenAPI
-  std::string query_parameters = {};  // JSON, for a GET in OpenAPI; empty: it describes none
+  std::string schemas = "{}";              // JSON, for the components of OpenAPI
+  std::string query_parameters = {};       // JSON, for a GET in OpenAPI; empty: it describes none
+  std::string doc = {}, doc_of_type = {};  // for OpenAPI
   bool has_tags = false;    // its answers have an ETag, and a caller can wait for the next one
   bool awaits_run = false;  // it answers 202 while a workflow is open
   bool is_feed = false;     // a caller can wait for its next page

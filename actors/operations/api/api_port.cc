@@ -218,7 +218,8 @@ absl::Status api_port::add(api_operation operation) {
 
 absl::Status api_port::serve(const caf::actor& root, shutdown_hook& hook) {
   if (operations_.empty())
-    return wrong_api_option("api-address", "no type of this program has `public_messages`");
+    return wrong_api_option("api-address",
+                            "no type of this program has `troupe::http_api` or `public_messages`");
   document_ = openapi_document(operations_, tokens_ != nullptr);
   serves_ = true;
   set_held(is_held_);

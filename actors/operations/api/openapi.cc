@@ -97,6 +97,7 @@ json describe_operation(const api_operation& o, const std::string& id) {
             {"tags", json::array({o.type})},
             {"summary", o.is_read ? "Reads" : "Writes"},
             {"requestBody", body_with(o.schema_name(), "The message")}};
+  if (!o.doc.empty()) made["description"] = o.doc;
   made["responses"]["200"] = body_with(o.result_schema_name(), "The result");
   made["responses"]["4XX"] =
       body_with("failure", "The request is refused, or its handler has failed");
@@ -142,7 +143,10 @@ std::string with_plain_names(const json& document) {
 std::string openapi_document(std::span<const api_operation> operations, bool needs_token) {
   auto made = json::parse(empty_document);
   operation_ids ids(operations);
+  std::set<std::string> described_types;
   for (const auto& o : operations) {
+    if (!o.doc_of_type.empty() && described_types.insert(o.type).second)
+      made["tags"].push_back({{"name", o.type}, {"description", o.doc_of_type}});
     const auto key = o.key_name.empty() ? "" : "/{" + o.key_name + "}";
     auto& path = made["paths"][path_segment(o.type) + key + path_segment(o.message)];
     path["post"] = describe_operation(o, ids.make(o));

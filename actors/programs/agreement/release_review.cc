@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/programs/description/agreed_types.h"
 #include "actors/programs/description/initial_values.h"
 #include "actors/programs/description/renames.h"
 #include "actors/types/json/json.h"
@@ -39,14 +40,16 @@ bool has_times(const schema& all) {
 }
 
 std::vector<std::string> breaks_in(const message_type& before, const public_form& old_form,
-                                   const message_type& now, const public_form& form) {
+                                   const program_types& program, type_hash id) {
+  const auto& now = program.messages.at(id);
+  const auto& form = program.public_forms.value().at(id);
   const auto parse = [](const std::string& bytes) {
     return schema::parse(bytes).value_or(schema{{{}}});
   };
   std::vector<std::string> found;
   for (const auto& clause :
        codec::breaks_in_request(old_form.rules.applied_to(parse(before.schema)),
-                                form.rules.applied_to(parse(now.schema))))
+                                form.rules.applied_to(program.schema_from(now.schema).value())))
     found.push_back("in the request, " + clause);
   if (old_form.ignores_unknown_fields && !form.ignores_unknown_fields)
     found.emplace_back("in the request, unknown fields are refused");
@@ -74,7 +77,7 @@ void review_public_messages(const program_types& before, const program_types& no
       warn(path, "it is no longer served");
     if (!is_served) continue;
     const auto& form = forms.at(id);
-    for (const auto& what : breaks_in(*old_type, old_form, now.messages.at(id), form))
+    for (const auto& what : breaks_in(*old_type, old_form, now, id))
       warn(path_of(form.type_names.front(), form.message_names.front()), what);
   }
 }

@@ -38,7 +38,7 @@ int http_status_of(raft_errc code, api_effect effect) {
 }  // namespace
 
 codec::json_style style_of(const public_form& form) {
-  return {form.ignores_unknown_fields, form.has_times_as_text, /*writes_former_names=*/true};
+  return {form.ignores_unknown_fields, form.has_times_as_text, /*is_for_caller=*/true};
 }
 
 std::vector<std::string> type_names_in_paths(const program_types& program, const public_form& form,
@@ -79,6 +79,7 @@ api_operation describe_operation(const std::vector<std::string>& types,
                   {messages.begin() + 1, messages.end()}};
   const auto style = style_of(form);
   o.schemas = codec::json_schemas(message, o.schema_name(), result, o.result_schema_name(), style);
+  o.doc = message.root().doc;
   if (is_read) o.query_parameters = codec::query_parameters(message, style);
   return o;
 }
@@ -97,6 +98,7 @@ api_operation json_message::describe(const std::string& kind, std::string key_na
                               without_namespaces(form_.message_names), form_, message_, result_,
                               is_read_);
   o.key_name = std::move(key_name);
+  o.doc_of_type = which_.doc_of_type;
   o.has_tags = is_read_;
   o.awaits_run = awaits_run();
   return o;
@@ -109,7 +111,8 @@ absl::StatusOr<std::string> json_message::entry_for(std::string_view prefix,
   const auto head_size = entry.size();
   entry.append(prefix).append(message);
   if (is_readable(std::string_view(entry).substr(head_size))) return entry;
-  return absl::InvalidArgumentError("the message's `inspect` refuses it, or a key is there twice");
+  return absl::InvalidArgumentError(
+      "a map or set has a key twice, or the message's `inspect` refuses it");
 }
 
 // In the log, an entry that cannot be decoded would stop every node.

@@ -79,11 +79,10 @@ struct actor_description {
   bool is_late_response(type_hash id) const { return logs_outcomes && lose_result.contains(id); }
   // The keyed types whose values are structs of the library, which may change their initial values.
   std::set<std::string> keyed_types_of_library = {};
-  // Follows "FIELD has another initial value than before".
+  // Stands between "FIELD has another initial value than before" and what to declare.
   const char* why_initial_values_stay =
       ", and a replay of the log begins with it. Keep the value, and set the new one in `migrate`. "
-      "If no result depends on it, write `troupe::variable_initial_value(f, x.FIELD);` in "
-      "`inspect`";
+      "If no result depends on it, ";
 
   struct public_message {
     type_hash id = 0;
@@ -91,6 +90,7 @@ struct actor_description {
     const codec::schema *message = nullptr, *result = nullptr;  // with their C++ names
     // Of a workflow's start and of its result: the read, without fields, that gives this result.
     type_hash awaits = 0;
+    const char* doc_of_type = "";  // of the struct that handles it
   };
   std::vector<public_message> public_messages = {};
   std::chrono::milliseconds idempotency_window = {};

@@ -59,7 +59,7 @@ type_hash id_of() {
 
 // The first machine version in which a message is accepted.
 template <class M>
-constexpr machine_version since_version() {
+constexpr machine_version since_version_of() {
   if constexpr (requires { M::since_version; })
     return machine_version(M::since_version);
   else
@@ -81,7 +81,7 @@ void begin_entry(type_hash id, machine_version since, std::string& out);
 
 template <class M>
 void write_entry(const M& m, std::string& out, type_hash id = id_of<M>()) {
-  begin_entry(id, since_version<M>(), out);
+  begin_entry(id, since_version_of<M>(), out);
   codec::append(out, m);
 }
 

@@ -20,7 +20,7 @@ class checksum_walk : public codec::value_walk<checksum_walk, uint64_t> {
     return own.what == kind::signed_number ? n >> 1 ^ -(n & 1) : n;
   }
   static uint64_t on_text(const type& /*own*/, const type* agreed, std::string_view text) {
-    const bool is_protobuf = agreed != nullptr && !agreed->detail.empty();
+    const bool is_protobuf = agreed != nullptr && agreed->is_protobuf();
     return is_protobuf ? codec::hash_of_known_fields(agreed->message, text) : codec::hash_of(text);
   }
   uint64_t on_variant(const type& own, const type* agreed, uint64_t n) {

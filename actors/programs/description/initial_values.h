@@ -17,6 +17,6 @@ std::vector<std::string> changed_initial_values(const std::string& before,
 std::vector<std::string> computed_initial_values(const actor_description& program);
 
 // Whether a struct, or a struct among its members, declares a `variable_initial_value`.
-bool has_variable_initial_value(const codec::schema& all, const codec::schema::type& of);
+bool any_initial_value_varies(const codec::schema& all, const codec::schema::type& of);
 
 }  // namespace troupe

@@ -67,6 +67,11 @@ std::optional<format_appendix> program_types::take_appendix() {
   return carrier ? codec::decode<format_appendix>(carrier.mapped().schema) : std::nullopt;
 }
 
+std::optional<codec::schema> program_types::schema_from(const std::string& bytes) const {
+  const auto own = own_schemas.find(bytes);
+  return own != own_schemas.end() ? *own->second : codec::schema::parse(bytes);
+}
+
 const message_type* program_types::find(type_hash id) const {
   const auto found = messages.find(id);
   return found == messages.end() ? nullptr : &found->second;

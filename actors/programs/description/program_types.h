@@ -54,6 +54,8 @@ struct program_types {
   static std::optional<program_types> parse(std::string_view bytes);
   std::string bytes() const;
 
+  // Parses one of its schemas. In the program's own process, that has what the bytes lack too.
+  std::optional<codec::schema> schema_from(const std::string& bytes) const;
   // Both return null if the program lacks the type; find_handled also if the type has no handler.
   const message_type* find(type_hash id) const;
   const message_type* find_handled(type_hash id) const;
@@ -82,6 +84,8 @@ struct program_types {
   std::map<type_hash, bool> is_read = {};
   // Also in the appendix. Nothing: the description is in the data of a release before 0.7.0.
   std::optional<std::map<type_hash, public_form>> public_forms = {};
+  // By their bytes. Only the program's own process has these.
+  std::map<std::string_view, const codec::schema*> own_schemas = {};
 
   friend auto inspect(auto& f, program_types& p) { return f(p.messages, p.state_name, p.state); }
 };

@@ -3,23 +3,31 @@
 #include <algorithm>
 #include <map>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/substitute.h"
+#include "actors/types/advice.h"
 
 namespace troupe {
 namespace {
 
+using codec::advice;
 using codec::printable_name;
 using codec::schema;
 using findings = std::vector<std::string>;
 
-void add_field_findings(const schema::part& before, const schema::part& now, findings& into) {
+// Only the type of the program that gives the advice knows its style.
+const advice& advice_for(const schema::type& before, const schema::type& now) {
+  return advice::in_style(before.is_reflected || now.is_reflected);
+}
+
+void add_field_findings(const schema::part& before, const schema::part& now, const advice& how,
+                        findings& into) {
   const auto old_name = printable_name(before.name);
   const bool have_names = !before.name.empty() && !now.name.empty();
   if (have_names && !now.has_name(before.name) && !before.has_name(now.name))
     into.push_back(absl::Substitute(
-        "`$1` has the place of the field `$0`. If it is the same field, write "
-        "`troupe::former_name(f, x.$1, \"$0\");` in `inspect`. Otherwise keep `$0` as a "
-        "`troupe::removed_field`, and append `$1`",
+        absl::StrCat("`$1` has the place of the field `$0`. If it is the same field, ",
+                     how.former_field, ". Otherwise ", how.keep_field, ", and append `$1`"),
         old_name, now.name));
   // Members with the old program would get that value from those with the new one.
   else if (now.declared.is_removed && !before.declared.is_removed && now.initial != before.initial)
@@ -27,7 +35,8 @@ void add_field_findings(const schema::part& before, const schema::part& now, fin
         absl::Substitute("give the removed field `$0` the initial value that it had", old_name));
 }
 
-void add_alternative_findings(const schema::part& before, const schema::part& now, findings& into) {
+void add_alternative_findings(const schema::part& before, const schema::part& now,
+                              const advice& how, findings& into) {
   const auto is_known_to = [](const schema::part& one, const schema::part& other) {
     const auto name = codec::without_namespace(other.name);
     return codec::without_namespace(one.name) == name ||
@@ -36,11 +45,10 @@ void add_alternative_findings(const schema::part& before, const schema::part& no
   if (before.name.empty() || now.name.empty() || is_known_to(now, before) ||
       is_known_to(before, now))
     return;
-  into.push_back(
-      absl::Substitute("`$1` has the place of the alternative `$0`. If it is the same one, give it "
-                       "`static constexpr std::array former_names{\"$0\"};`. Otherwise keep `$0`, "
-                       "and append `$1`",
-                       printable_name(before.name), now.name));
+  into.push_back(absl::Substitute(
+      absl::StrCat("`$1` has the place of the alternative `$0`. If it is the same one, ",
+                   how.former_type, ". Otherwise keep `$0`, and append `$1`"),
+      printable_name(before.name), now.name));
 }
 
 void add_enumerator_findings(const schema::type& before, const schema::type& now, findings& into) {
@@ -52,9 +60,9 @@ void add_enumerator_findings(const schema::type& before, const schema::type& now
     const auto& old_name = before.names.at(value);
     if (old_name == name || was_called(now, old_name) || was_called(before, name)) continue;
     into.push_back(absl::Substitute(
-        "`$1` has the value of the enumerator `$0`. If it is the same one, write `std::map<std::"
-        "string, E> former_names(E) { return {{\"$0\", E::$1}}; }` beside its enum E. Otherwise "
-        "give `$1` a new value",
+        absl::StrCat("`$1` has the value of the enumerator `$0`. If it is the same one, ",
+                     advice_for(before, now).former_enumerator,
+                     ". Otherwise give `$1` a new value"),
         printable_name(old_name), name));
   }
 }
@@ -67,9 +75,11 @@ findings findings_in(const schema& old_schema, const schema& new_schema) {
     add_enumerator_findings(before, now, found);
     for (size_t i = 0; i < std::min(before.parts.size(), now.parts.size()); ++i)
       if (now.what == schema::kind::structure)
-        add_field_findings(before.parts[i], now.parts[i], found);
-      else if (new_schema.types[now.parts[i].type].what == schema::kind::structure)
-        add_alternative_findings(before.parts[i], now.parts[i], found);
+        add_field_findings(before.parts[i], now.parts[i], advice_for(before, now), found);
+      else if (const auto& part = new_schema.types[now.parts[i].type];
+               part.what == schema::kind::structure)
+        add_alternative_findings(before.parts[i], now.parts[i],
+                                 advice_for(old_schema.types[before.parts[i].type], part), found);
   }
   return found;
 }
@@ -84,16 +94,25 @@ std::string name_of_lost_type(const program_types& before, const program_types& 
   return "";
 }
 
+bool uses_reflection(const program_types& program) {
+  return std::ranges::any_of(program.own_schemas, [](const auto& own) {
+    return std::ranges::any_of(own.second->types, &schema::type::is_reflected);
+  });
+}
+
 // Names are not unique, so the field must be missing from a struct that has become shorter.
-std::string name_of_lost_field(const program_types& before, const program_types& now) {
+std::string advice_for_lost_field(const program_types& before, const program_types& now) {
   std::string lost;
   for_each_changed_type(before, now, [&](const auto& /*name*/, const schema& a, const schema& b) {
     for (const auto& [old_type, type, field] : codec::counterparts_in(a, b)) {
       if (type.what != schema::kind::structure || type.parts.size() >= old_type.parts.size())
         continue;
       for (const auto& part : old_type.parts)
-        if (std::ranges::none_of(type.parts, [&](const auto& p) { return p.has_name(part.name); }))
-          lost = part.name;
+        if (!part.name.empty() &&
+            std::ranges::none_of(type.parts, [&](const auto& p) { return p.has_name(part.name); }))
+          lost = absl::Substitute(
+              absl::StrCat(". To remove `$0`, ", advice_for(old_type, type).remove_field),
+              printable_name(part.name));
     }
   });
   return lost;
@@ -105,24 +124,21 @@ absl::Status with_advice(const absl::Status& refusal, const program_types& befor
                          const program_types& now) {
   if (refusal.ok()) return refusal;
   std::string text(refusal.message());
+  const auto& how = advice::in_style(uses_reflection(now));
   if (const auto type = name_of_lost_type(before, now); !type.empty())
-    absl::SubstituteAndAppend(&text,
-                              ". If `$0` was renamed, give it `static constexpr std::array "
-                              "former_names{\"$0\"};`. To drop it, retire it in an earlier release",
-                              printable_name(type));
-  else if (const auto field = name_of_lost_field(before, now); !field.empty())
-    absl::SubstituteAndAppend(&text,
-                              ". To remove `$0`, make it a local variable of `inspect`, and write "
-                              "`troupe::removed_field(f, $0);`",
-                              printable_name(field));
+    text += absl::Substitute(
+        absl::StrCat(". If `$0` was renamed, ", how.former_type, ". To drop it, ", how.retire),
+        printable_name(type));
+  else
+    text += advice_for_lost_field(before, now);
   return {refusal.code(), text};
 }
 
 void for_each_changed_type(const program_types& before, const program_types& now,
                            const changed_type_visitor& visit) {
-  const auto compare = [](const std::string& old_bytes, const std::string& new_bytes, auto then) {
+  const auto compare = [&](const std::string& old_bytes, const std::string& new_bytes, auto then) {
     if (old_bytes == new_bytes) return;
-    const auto old_schema = schema::parse(old_bytes), new_schema = schema::parse(new_bytes);
+    const auto old_schema = before.schema_from(old_bytes), new_schema = now.schema_from(new_bytes);
     if (old_schema && new_schema) then(*old_schema, *new_schema);
   };
   compare(before.state, now.state, [&](const schema& old_state, const schema& new_state) {

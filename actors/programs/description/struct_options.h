@@ -68,8 +68,8 @@ constexpr auto retired_of() {
 
 template <class T>
 constexpr auto tasks_of() {
-  if constexpr (requires { typename reflection_hooks::lists<T>::tasks; })
-    return typename reflection_hooks::lists<T>::tasks();
+  if constexpr (requires { typename reflection_hooks::task_list<T>::tasks; })
+    return typename reflection_hooks::task_list<T>::tasks();
   else if constexpr (requires { requires is_type_list<typename T::tasks>; })
     return typename T::tasks();
   else
@@ -79,18 +79,17 @@ constexpr auto tasks_of() {
 // Those of its `messages` that the API port serves.
 template <class T>
 constexpr auto public_messages_of() {
-  if constexpr (requires { requires is_type_list<typename T::public_messages>; })
-    return typename T::public_messages();
-  else if constexpr (requires { typename reflection_hooks::lists<T>::public_messages; })
+  if constexpr (requires { typename reflection_hooks::lists<T>::public_messages; })
     return typename reflection_hooks::lists<T>::public_messages();
+  else if constexpr (requires { requires is_type_list<typename T::public_messages>; })
+    return typename T::public_messages();
   else
     return types<>();
 }
 
 // Of a public message: its JSON may have further fields, at any depth.
 template <class M>
-concept ignores_unknown_fields =
-    std::is_pointer_v<decltype(&M::ignores_unknown_fields)> && requires {
+concept takes_unknown_fields = std::is_pointer_v<decltype(&M::ignores_unknown_fields)> && requires {
   requires M::ignores_unknown_fields;
 };
 

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 #include <set>
+#include <span>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
@@ -61,8 +62,8 @@ class json_reader {
   // An export has whatever numbers the program has stored, and may be older than a required field.
   enum class source : uint8_t { caller, exported };
 
-  json_reader(const schema& all, source from, json_style style)
-      : all_(all), source_(from), style_(style) {}
+  json_reader(const schema& all, source from, json_style style, const json_sources& texts)
+      : all_(all), source_(from), style_(style), texts_(texts) {}
 
   absl::StatusOr<std::string> read(const json& value) && {
     const bool ok = put(all_.root(), value);
@@ -85,8 +86,15 @@ class json_reader {
         return put_integer(t, value);
       case json_form::real:
         return put_real(t, value);
+      case json_form::date:
+        return put_date(t, value);
+      case json_form::bytes:
+        if (!value.is_array()) return put_bytes(t, value);
+        break;
       case json_form::text:
         return put_text(value);
+      case json_form::document:
+        return add(value.is_null() ? "" : texts_.text_of(value));
       case json_form::protobuf:
         return put_protobuf(t, value);
       case json_form::time:
@@ -157,6 +165,32 @@ class json_reader {
     const auto likelier = unit.likelier_unit(count);
     return !likelier || fail("it looks like ", std::string(*likelier), ", but the field counts ",
                              unit.name(), "; send ", other_form);
+  }
+
+  bool put_date(const type& t, const json& value) {
+    const auto* text = value.get_ptr<const std::string*>();
+    const auto date =
+        text != nullptr ? calendar_date_in(t, *text, source_ == source::caller) : std::nullopt;
+    return date ? add(*date)
+                : fail("expected a ", t.detail, " that exists, such as \"2030-01",
+                       t.detail == date_detail ? "-31\"" : "\"");
+  }
+
+  // A space may have been a `+` in a query, and Abseil would skip it.
+  bool put_bytes(const type& t, const json& value) {
+    const auto* text = value.get_ptr<const std::string*>();
+    std::string bytes;
+    if (text != nullptr && text->contains(' '))
+      return fail("base64 has no spaces; in a query, write + as %2B");
+    if (text == nullptr ||
+        (!absl::Base64Unescape(*text, &bytes) && !absl::WebSafeBase64Unescape(*text, &bytes)))
+      return fail("expected a string of base64");
+    if (t.what == schema::kind::container)
+      add(bytes.size());
+    else if (bytes.size() != t.size)
+      return fail("expected ", t.size, " bytes, not ", bytes.size());
+    append_byte_numbers(out_, std::as_bytes(std::span(bytes)));
+    return true;
   }
 
   bool put_text(const json& value) {
@@ -270,7 +304,8 @@ class json_reader {
   const schema& all_;
   const source source_;
   const json_style style_;
-  form_cache forms_{all_};
+  const json_sources& texts_;
+  form_cache forms_{all_, source_ == source::exported};
   std::string out_, path_, error_;
 };
 
@@ -278,14 +313,14 @@ class json_reader {
 nlohmann::json scalar_in_query(const schema& all, const schema::type& t, const std::string& text) {
   const auto form = form_of(all, t);
   if (form == json_form::optional) return scalar_in_query(all, type_of_part(all, t, 1), text);
-  if (form == json_form::text) return text;
+  if (form == json_form::text || form == json_form::bytes) return text;
   auto value = parse_json(text).value_or(nullptr);
   if (form == json_form::boolean || value.is_number()) return value;
   return text;
 }
 
 absl::Status add_from_query(const schema& all, const std::string& name, const std::string& text,
-                            nlohmann::json& object) {
+                            nlohmann::json& object, json_sources& texts) {
   const auto wrong = [&](absl::string_view why) {
     return absl::InvalidArgumentError(absl::StrCat(printable_name(name), ": ", why));
   };
@@ -301,10 +336,8 @@ absl::Status add_from_query(const schema& all, const std::string& name, const st
     return wrong("it is there twice");
   } else if (form == query_form::plain) {
     value = scalar_in_query(all, t, text);
-  } else {
-    auto parsed = parse_json(text);
-    if (!parsed.ok()) return wrong(parsed.status().message());
-    value = *std::move(parsed);
+  } else if (const auto parsed = texts.parse(text, value); !parsed.ok()) {
+    return wrong(parsed.message());
   }
   return absl::OkStatus();
 }
@@ -318,18 +351,26 @@ absl::StatusOr<std::string> from_query(
   if (form != json_form::object && !fields.empty())
     return absl::InvalidArgumentError("this message has no form for a query; send it with POST");
   auto value = form == json_form::tuple ? nlohmann::json::array() : nlohmann::json::object();
-  for (const auto& [name, text] : fields) TROUPE_TRY(add_from_query(type, name, text, value));
-  return json_reader(type, json_reader::source::caller, style).read(value);
+  json_sources texts;
+  for (const auto& [name, text] : fields)
+    TROUPE_TRY(add_from_query(type, name, text, value, texts));
+  return json_reader(type, json_reader::source::caller, style, texts).read(value);
 }
 
 absl::StatusOr<std::string> from_json(const schema& type, std::string_view text, json_style style) {
-  const auto value = parse_json(text);
-  TROUPE_TRY(value.status());
-  return json_reader(type, json_reader::source::caller, style).read(*value);
+  json_sources texts;
+  nlohmann::json value;
+  if (std::ranges::contains(type.types, std::string_view(document_detail), &schema::type::detail)) {
+    TROUPE_TRY(texts.parse(text, value));
+  } else {
+    TROUPE_TRY_LET(value, parse_json(text));
+  }
+  return json_reader(type, json_reader::source::caller, style, texts).read(value);
 }
 
-absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value) {
-  return json_reader(type, json_reader::source::exported, {}).read(value);
+absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value,
+                                             const json_sources& sources) {
+  return json_reader(type, json_reader::source::exported, {}, sources).read(value);
 }
 
 }  // namespace troupe::codec

@@ -15,7 +15,7 @@ namespace troupe::codec {
 struct json_style {
   bool ignores_unknown_fields = false;
   bool has_times_as_text = false;  // in what is written; both forms are always read
-  bool writes_former_names = false;
+  bool is_for_caller = false;      // what is written has former names, and plain optional documents
 };
 
 // Returns the value's bytes. A missing field has its initial value, unless it is required (see

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "absl/strings/substitute.h"
+#include "actors/types/advice.h"
 #include "actors/types/json/json.h"
 #include "actors/types/json/json_form.h"
 
@@ -61,9 +62,8 @@ class break_finder {
       const auto* earlier = i < before.parts.size() ? &before.parts[i] : nullptr;
       if (earlier != nullptr && earlier->declared.is_required) continue;
       if (field.declared.is_required && earlier == nullptr)
-        add("$0 is new and required. If callers may leave it out, declare it with "
-            "`troupe::optional_field`",
-            label_of(now, i));
+        add("$0 is new and required. If callers may leave it out, $1", label_of(now, i),
+            advice::in_style(now.is_reflected).optional_field);
       else if (field.declared.is_required)
         add("$0 is required", label_of(now, i));
       else if (earlier != nullptr && has_other_initial_value(*earlier, field))

@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "actors/types/json/protobuf_json.h"
+#include "actors/types/stored_form.h"
 
 namespace troupe::codec {
 namespace {
@@ -22,7 +23,8 @@ bool has_simple_keys(const schema& all, const schema::type& t) {
   if (t.detail != "map" || element.parts.size() != 2) return false;
   const auto& key = type_of_part(all, element, 0);
   if (key.what > schema::kind::text) return false;
-  return form_of(all, key) == json_form::text || form_of(all, key) == json_form::integer;
+  const auto form = form_of(all, key);
+  return form == json_form::text || form == json_form::date || form == json_form::integer;
 }
 
 bool is_scalar(const schema& all, const schema::type& t) {
@@ -41,7 +43,7 @@ query_form query_form_of(const schema& all, const schema::type& t) {
              : query_form::json;
 }
 
-json_form form_of(const schema& all, const schema::type& t) {
+json_form form_of(const schema& all, const schema::type& t, bool is_export) {
   using kind = schema::kind;
   switch (t.what) {
     case kind::boolean:
@@ -49,22 +51,28 @@ json_form form_of(const schema& all, const schema::type& t) {
     case kind::character:
     case kind::unsigned_number:
     case kind::signed_number:
-      return json_form::integer;
+      return t.detail.empty() ? json_form::integer : json_form::date;
     case kind::real:
       return json_form::real;
     case kind::text:
+      if (t.detail == document_detail) return json_form::document;
       return find_protobuf(t.detail) != nullptr ? json_form::protobuf : json_form::text;
     case kind::structure:
       if (!t.detail.empty() && t.parts.size() == 1) return json_form::time;
       return has_distinct_names(t) ? json_form::object : json_form::tuple;
     case kind::variant:
-      // In an optional of an optional, null would have two meanings.
-      return all.is_optional(t) && !all.is_optional(type_of_part(all, t, 1)) ? json_form::optional
-                                                                             : json_form::variant;
+      if (!all.is_optional(t)) return json_form::variant;
+      // In an optional of an optional, null would have two meanings. So it would for a document,
+      // which callers accept and an import must not.
+      return all.is_optional(type_of_part(all, t, 1)) ||
+                     (is_export && type_of_part(all, t, 1).detail == document_detail)
+                 ? json_form::variant
+                 : json_form::optional;
     case kind::array:
     case kind::container:
       break;
   }
+  if (t.is_bytes()) return json_form::bytes;
   return has_simple_keys(all, t) ? json_form::map : json_form::sequence;
 }
 

@@ -17,18 +17,21 @@ enum class json_form : uint8_t {
   boolean,
   integer,  // or the name of an enumerator
   real,
+  date,   // of the calendar, or a month
+  bytes,  // base64
   text,
+  document,
   protobuf,
   time,      // its count; or a date or a duration as text
   object,    // a struct whose fields have names
   tuple,     // any other struct
   optional,  // null, or the value
   variant,   // an object with one member
-  map,       // an object; its keys are text or integers
+  map,       // an object; its keys are text, dates or integers
   sequence,
 };
 
-json_form form_of(const schema& all, const schema::type& t);
+json_form form_of(const schema& all, const schema::type& t, bool is_export = false);
 
 inline const schema::type& type_of_part(const schema& all, const schema::type& t, size_t part) {
   return all.types[t.parts[part].type];
@@ -70,6 +73,12 @@ std::optional<wide_integer> whole_number(std::string_view decimal, int shift = 0
 // A null if it needs more than 64 bits.
 nlohmann::json json_of_whole_number(wide_integer n);
 
+// Between the stored_form of a date or a month and "2030-01-31" or "2030-01". Unless `must_exist`,
+// the text may be any that text_of_calendar_date makes.
+std::string text_of_calendar_date(const schema::type& t, int32_t stored);
+std::optional<int32_t> calendar_date_in(const schema::type& t, const std::string& text,
+                                        bool must_exist);
+
 // What the count of a duration or a time point means. A description names no clock, so every time
 // point counts from 1970.
 class time_unit {
@@ -95,11 +104,12 @@ class time_unit {
 // Forms and units for many values, since finding one may take longer than reading a value.
 class form_cache {
  public:
-  explicit form_cache(const schema& all) : all_(all), known_(all.types.size()) {}
+  form_cache(const schema& all, bool is_export)
+      : all_(all), is_export_(is_export), known_(all.types.size()) {}
 
   json_form of(const schema::type& t) {
     auto& form = known_[&t - all_.types.data()].form;
-    return form ? *form : form.emplace(form_of(all_, t));
+    return form ? *form : form.emplace(form_of(all_, t, is_export_));
   }
   const time_unit& unit_of(const schema::type& time) {
     auto& unit = known_[&time - all_.types.data()].unit;
@@ -113,6 +123,7 @@ class form_cache {
   };
 
   const schema& all_;
+  const bool is_export_;
   std::vector<facts> known_;
 };
 

@@ -35,7 +35,10 @@ class json_describer {
     return reference_to_schema(name);
   }
 
-  json describe(const type& t) {
+  json describe(const type& t) { return with_doc(describe_form(t), t.doc); }
+
+ private:
+  json describe_form(const type& t) {
     switch (form_of(all_, t)) {
       case json_form::boolean:
         return {{"type", "boolean"}};
@@ -43,8 +46,15 @@ class json_describer {
         return of_integer(t);
       case json_form::real:
         return of_real(t);
+      case json_form::date:
+        if (t.detail == date_detail) return {{"type", "string"}, {"format", "date"}};
+        return {{"type", "string"}, {"pattern", "^[0-9]{4}-[0-9]{2}$"}};
+      case json_form::bytes:
+        return {{"type", "string"}, {"format", "byte"}};
       case json_form::text:
         return {{"type", "string"}};
+      case json_form::document:
+        return {{"description", "any JSON value"}};
       case json_form::protobuf:
         return add_protobuf_schema(*find_protobuf(t.detail), into_);
       case json_form::time:
@@ -68,7 +78,6 @@ class json_describer {
     return made;
   }
 
- private:
   json part(const type& t, size_t i) { return refer_to(type_of_part(all_, t, i)); }
 
   // The initial values of a struct's fields, and which are required, depend on where it is used.
@@ -86,7 +95,8 @@ class json_describer {
     // The methods of two entities may have one name, and other parameters.
     if (is_input)
       for (const auto& field : t.parts)
-        append(identity, std::pair(field.name, all_.of_type(field.type).bytes()));
+        append(identity,
+               std::pair(field.name + field.declared.doc, all_.of_type(field.type).bytes()));
     return absl::StrCat(name, is_input ? "_input#" : "#",
                         absl::Hex(hash_of(identity), absl::kZeroPad16));
   }
@@ -147,7 +157,8 @@ class json_describer {
     if (is_closed()) made["additionalProperties"] = false;
     for (size_t i = 0; i < t.parts.size(); ++i) {
       if (t.parts[i].declared.is_removed) continue;
-      auto& field = made["properties"][t.parts[i].name] = part(t, i);
+      auto& field = made["properties"][t.parts[i].name] =
+          with_doc(part(t, i), t.parts[i].declared.doc);
       if (role_ == role::result || t.parts[i].declared.is_required)
         made["required"].push_back(t.parts[i].name);
       else if (!field.contains("$ref"))
@@ -160,7 +171,8 @@ class json_describer {
   // It is no `default`, which a generated client would go on sending after a release has changed
   // it.
   std::string initial_of(const schema::part& field) const {
-    return to_json(all_.of_type(field.type), field.initial).value_or("its initial value");
+    return to_json(all_.of_type(field.type), field.initial, {.is_for_caller = true})
+        .value_or("its initial value");
   }
 
   // OpenAPI 3.0 has no type for each position.
@@ -196,6 +208,15 @@ class json_describer {
     return {{"anyOf", json::array({std::move(of), only_null})}};
   }
 
+  // OpenAPI 3.0 ignores what stands beside a reference.
+  static json with_doc(json of, const std::string& doc) {
+    if (doc.empty()) return of;
+    if (of.contains("$ref")) return {{"allOf", json::array({std::move(of)})}, {"description", doc}};
+    of["description"] =
+        of.contains("description") ? doc + " (" + of.value("description", "") + ")" : doc;
+    return of;
+  }
+
   static json with(json of, const json& more) {
     of.update(more);
     return of;
@@ -228,6 +249,7 @@ std::string query_parameters(const schema& message, json_style style) {
     if (field.declared.is_removed) continue;
     nlohmann::json made{{"name", field.name}, {"in", "query"}};
     if (field.declared.is_required) made["required"] = true;
+    if (!field.declared.doc.empty()) made["description"] = field.declared.doc;
     const bool is_json = query_form_of(message, message.types[field.type]) == query_form::json;
     auto& holder = is_json ? made["content"]["application/json"] : made;
     holder["schema"] = whole["properties"][field.name];

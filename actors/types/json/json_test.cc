@@ -10,9 +10,12 @@
 #include <google/protobuf/type.pb.h>
 #include <gtest/gtest.h>
 
+#include "actors/operations/status/json_text.h"
 #include "actors/types/describe.h"
+#include "actors/types/json/json_document.h"
 #include "actors/types/json/json_parser.h"
 #include "actors/types/request_rules.h"
+#include "actors/types/value_hash.h"
 
 namespace troupe::codec {
 namespace {
@@ -90,7 +93,7 @@ TEST(json_test, former_names_and_removed_fields_are_read) {
 
 TEST(json_test, a_result_has_a_field_under_all_its_names_and_an_export_under_one) {
   const auto text = [](const changed& value, bool is_result) {
-    return to_json(type_of<changed>(), encode(value), {.writes_former_names = is_result}).value();
+    return to_json(type_of<changed>(), encode(value), {.is_for_caller = is_result}).value();
   };
   EXPECT_EQ(text({3}, false), R"({"amount":3,"speed":"normal","payment":{"0":0},"inner":[]})");
   EXPECT_EQ(text({3}, true),
@@ -428,6 +431,111 @@ TEST(json_test, a_struct_has_another_schema_in_a_write_than_in_a_read) {
   EXPECT_THAT(of_write.dump(), HasSubstr(R"("required":["daily","monthly"])"));
   EXPECT_THAT(of_read.dump(), Not(HasSubstr("required")));
   EXPECT_NE(of_read["m"]["properties"]["value"], of_write["m"]["properties"]["value"]);
+}
+
+TEST(json_test, a_date_is_text_and_a_caller_must_send_one_that_exists) {
+  using namespace std::chrono;  // NOLINT(google-build-using-namespace)
+  expect_form(2028y / 2 / 29, R"("2028-02-29")");
+  expect_form(year(-44) / 3, R"("-0044-03")");
+  expect_form(std::map<year_month, int>{{2030y / 1, 5}}, R"({"2030-01":5})");
+  for (const auto* wrong : {R"("2030-02-29")", R"("2030-1-31")", R"("2030-01")", R"("2030-01-+1")",
+                            R"("2030-01-31T00:00:00Z")", R"("2030-257-01")", R"("")", "20300131"})
+    EXPECT_EQ(read_as<year_month_day>(wrong),
+              R"(expected a calendar date that exists, such as "2030-01-31")");
+  for (const auto stored : {year_month_day{}, 2030y / 1 / 31 + months(1)}) {
+    const auto text = to_json(type_of<year_month_day>(), encode(stored)).value();
+    EXPECT_EQ(from_parsed_json(type_of<year_month_day>(), parse_json(text).value()).value(),
+              encode(stored));
+  }
+  EXPECT_EQ(read_as<sys_days>(R"("2030-01-31")"), encode(sys_days(2030y / 1 / 31)));
+}
+
+TEST(json_test, bytes_are_base64_and_keep_the_stored_form_of_numbers) {
+  using bytes = std::vector<std::byte>;
+  const bytes some{std::byte(0xfb), std::byte(0x7f), std::byte(0x80), std::byte(0)};
+  EXPECT_EQ(encode(some), encode(std::vector<uint8_t>{0xfb, 0x7f, 0x80, 0}));
+  EXPECT_EQ(decode<bytes>(encode(some)), some);
+  EXPECT_FALSE(decode<bytes>(encode(std::vector<uint16_t>{256})));
+  EXPECT_FALSE(decode<bytes>("\1\x80"));
+  expect_form(some, R"("+3+AAA==")");
+  for (const auto* same : {R"("-3-AAA")", R"("+3+A\nAA==\n")", "[251,127,128,0]"})
+    EXPECT_EQ(read_as<bytes>(same), encode(some));
+  EXPECT_EQ(read_as<bytes>(R"(" 3 AAA==")"), "base64 has no spaces; in a query, write + as %2B");
+  EXPECT_EQ((read_as<std::array<std::byte, 2>>(R"("AA==")")), "expected 2 bytes, not 1");
+  EXPECT_THAT(breaks_in_result(type_of<std::vector<uint8_t>>(), type_of<bytes>()),
+              ElementsAre("the value has another form"));
+}
+
+struct order_id {
+  static constexpr bool is_strong_id = true;
+  std::string value;
+  auto operator<=>(const order_id&) const = default;
+};
+
+TEST(json_test, a_strong_id_is_its_value) {
+  expect_form(std::map<order_id, order_id>{{{"a"}, {"b"}}}, R"({"a":"b"})");
+  expect_form(std::variant<int, order_id>(order_id{"a"}), R"({"order_id":"a"})");
+  EXPECT_EQ(description_of<order_id>().schema, description_of<std::string>().schema);
+}
+
+TEST(json_test, a_document_keeps_its_text_in_a_request_a_query_and_an_import) {
+  const std::string text = R"({"z": [1.0, 12345678901234567890123, {}], "a": "\u00e9"})";
+  const auto document = json_document::parse("\xef\xbb\xbf\r\n" + text + "\n").value();
+  EXPECT_EQ(document.text(), text);
+  EXPECT_EQ(json_document::parse("[\r\n1\r\n]")->text(), "[1]");
+  EXPECT_THAT(json_document::parse("{").error(), StartsWith("no valid JSON"));
+  expect_form(std::vector{document, {}, json_document::parse("5").value(), document},
+              "[" + text + ",null,5," + text + "]");
+
+  const auto type = type_of<box<json_document>>();
+  EXPECT_EQ(from_query(type, {{"value", text}}).value(), encode(document));
+  json_sources sources;
+  const auto line = R"({"state": {"value":)" + text + "}}";
+  nlohmann::json parsed;
+  ASSERT_EQ(sources.parse(line, parsed), absl::OkStatus());
+  const auto state = std::move(parsed["state"]);
+  EXPECT_EQ(from_parsed_json(type, state, sources).value(), encode(document));
+}
+
+TEST(json_test, a_document_that_is_a_number_keeps_its_digits) {
+  std::vector<json_document> all;
+  for (const std::string number : {"19.90", "1.0", "1e-999", "18446744073709551616", "-7"}) {
+    for (const auto& text : {number, " " + number + "\n"})
+      EXPECT_EQ(json_document::parse(text)->text(), number);
+    all.push_back(json_document::parse(number).value());
+    expect_form(box<json_document>{all.back()}, R"({"value":)" + number + "}");
+  }
+  expect_form(all, "[19.90,1.0,1e-999,18446744073709551616,-7]");
+}
+
+TEST(json_test, indenting_changes_only_the_layout) {
+  const auto* text = R"({"a": [1,{},[ ],[true]],"b,{":{"c":"\"]:\\"}})";
+  EXPECT_EQ(indented_json(text), nlohmann::json::parse(text).dump(2));
+  EXPECT_EQ(indented_json("[1.10]"), "[\n  1.10\n]");
+}
+
+TEST(json_test, an_export_tells_the_document_null_from_none) {
+  using maybe = std::optional<json_document>;
+  for (const auto& value : {maybe(), maybe(json_document())}) {
+    const auto text = to_json(type_of<maybe>(), encode(value)).value();
+    EXPECT_EQ(from_parsed_json(type_of<maybe>(), parse_json(text).value()).value(), encode(value));
+    EXPECT_EQ(to_json(type_of<maybe>(), encode(value), {.is_for_caller = true}).value(), "null");
+  }
+  EXPECT_EQ(read_as<maybe>("[]"), encode(maybe(json_document::parse("[]").value())));
+}
+
+TEST(json_test, even_a_read_needs_a_date_that_has_no_initial_value) {
+  const auto& described = description_of<box<std::chrono::year_month>>().with_cpp_names;
+  const auto read = request_rules::of(described, 0, request_rules::use::read).applied_to(described);
+  EXPECT_EQ(text_or_error(from_query(read, {})), "value: it is required");
+}
+
+TEST(json_test, two_documents_are_two_requests_for_an_idempotency_key) {
+  const auto hash = [](const char* text) {
+    return hash_of_value(type_of<json_document>(), encode(json_document::parse(text).value()));
+  };
+  EXPECT_NE(hash("[1]"), hash("[2]"));
+  EXPECT_FALSE(type_of<json_document>().has_opaque_protobuf());
 }
 
 TEST(json_test, nothing_may_follow_the_value) {

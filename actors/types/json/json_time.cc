@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cmath>
+#include <cstring>
 #include <numeric>
 #include <vector>
 
@@ -13,6 +15,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "actors/types/json/json_form.h"
+#include "actors/types/stored_form.h"
 
 namespace troupe::codec {
 namespace {
@@ -98,6 +101,31 @@ std::optional<std::string> text_of_duration(wide_integer nanoseconds) {
 
 }  // namespace
 
+std::string text_of_calendar_date(const schema::type& t, int32_t stored) {
+  std::chrono::year_month_day date{};
+  stored_form<decltype(date)>::load(date, stored);
+  const int year = int{date.year()};
+  auto text = absl::StrFormat("%0*d-%02u", year < 0 ? 5 : 4, year, unsigned{date.month()});
+  if (t.detail == date_detail) absl::StrAppendFormat(&text, "-%02u", unsigned{date.day()});
+  return text;
+}
+
+std::optional<int32_t> calendar_date_in(const schema::type& t, const std::string& text,
+                                        bool must_exist) {
+  const bool is_negative = text.starts_with('-');
+  const std::vector<absl::string_view> parts =
+      absl::StrSplit(absl::string_view(text).substr(is_negative ? 1 : 0), absl::MaxSplits('-', 2));
+  std::array<uint32_t, 3> n{};
+  for (size_t i = 0; i < parts.size(); ++i)
+    if (!absl::SimpleAtoi(parts[i], &n.at(i)) || n.at(i) > 0x8000) return std::nullopt;
+  const auto date = std::chrono::year(static_cast<int>(n[0]) * (is_negative ? -1 : 1)) /
+                    std::chrono::month(n[1]) / std::chrono::day(n[2]);
+  const auto stored = stored_form<std::chrono::year_month_day>::save(date);
+  const bool exists = t.detail == date_detail ? date.ok() : (date.year() / date.month()).ok();
+  if (text != text_of_calendar_date(t, stored) || (must_exist && !exists)) return std::nullopt;
+  return stored;
+}
+
 // The detail is such as "time point in 1/1000 s".
 time_unit::time_unit(const schema& all, const schema::type& time)
     : is_of_date_(time.detail.starts_with("time point")),
@@ -121,7 +149,10 @@ std::string time_unit::name() const {
 }
 
 nlohmann::json time_unit::count_of(const std::string& text) const {
-  auto nanoseconds = is_of_date_ ? nanoseconds_of_date(text) : nanoseconds_of_duration(text);
+  // Only a count of days needs no time zone.
+  const bool is_day = numerator_ == 86'400 && text.size() == std::strlen("2030-01-31");
+  auto nanoseconds = is_of_date_ ? nanoseconds_of_date(is_day ? text + "T00:00:00Z" : text)
+                                 : nanoseconds_of_duration(text);
   if (!nanoseconds) return nullptr;
   // The clocks of most languages are finer than a field needs, and callers send what those say.
   if (is_of_date_ && !is_real_ && denominator_ == 1)

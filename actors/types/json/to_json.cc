@@ -2,9 +2,11 @@
 #include <bit>
 #include <charconv>
 #include <cmath>
+#include <span>
 
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/operations/status/json_text.h"
@@ -69,8 +71,17 @@ class json_writer {
       case json_form::real:
         return t.size == 64 ? json_of_real(std::bit_cast<double>(number()))
                             : json_of_real(std::bit_cast<float>(static_cast<uint32_t>(number())));
+      case json_form::date:
+        return json_of_text(
+            text_of_calendar_date(t, static_cast<int32_t>(integer_of(t, number()))));
+      case json_form::bytes:
+        return take_bytes(t.what == schema::kind::array ? t.size : size());
       case json_form::text:
         return json_of_text(take_text());
+      case json_form::document: {
+        const auto text = take_text();
+        return text.empty() ? "null" : text;
+      }
       case json_form::protobuf: {
         const auto text = protobuf_to_json(*find_protobuf(t.detail), take_text());
         status_.Update(text.status());
@@ -96,6 +107,13 @@ class json_writer {
          --left)
       absl::StrAppend(&text, text.empty() ? "" : ",", take_part(t, 0));
     return "[" + text + "]";
+  }
+
+  std::string take_bytes(uint64_t count) {
+    if (count > rest_.size()) return fail();
+    std::string bytes(count, '\0');
+    if (!take_byte_numbers(rest_, std::as_writable_bytes(std::span(bytes)))) return fail();
+    return absl::StrCat("\"", absl::Base64Escape(bytes), "\"");
   }
 
   std::string take_time(const type& t) {
@@ -128,7 +146,7 @@ class json_writer {
       const auto& field = t.parts[i];
       const auto& former_names = field.declared.former_names;
       const bool repeats =
-          style_.writes_former_names && copies_ * (1 + former_names.size()) <= max_copies;
+          style_.is_for_caller && copies_ * (1 + former_names.size()) <= max_copies;
       if (repeats) copies_ *= 1 + former_names.size();
       const auto value = take_field(t, i);
       copies_ = outer_copies;
@@ -190,7 +208,7 @@ class json_writer {
 
   const schema& all_;
   const json_style style_;
-  form_cache forms_{all_};
+  form_cache forms_{all_, !style_.is_for_caller};
   std::string_view rest_;
   int depth_ = 0;
   size_t copies_ = 1;  // how often the current value will stand in the whole text

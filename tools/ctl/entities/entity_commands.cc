@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/entities/program/shard_requests.h"
+#include "actors/operations/status/json_text.h"
 #include "actors/runtime/compat/errors.h"
 #include "tools/ctl/entities/entity_files.h"
 
@@ -32,9 +33,9 @@ command_result show_entity(const std::string& type, const std::string& key, shar
       shards.ask<std::string>(shards.shard_of(key),
                               {entity_detail::for_shard(entity_detail::shard_request::entity),
                                codec::encode(std::pair(type, key))}));
-  const auto report = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
-  if (report.is_discarded()) return say(refused, "the shard has answered with no valid JSON");
-  return print_result(chosen, report.dump(chosen.json ? -1 : 2) + "\n");
+  if (!nlohmann::json::accept(text))
+    return say(refused, "the shard has answered with no valid JSON");
+  return print_result(chosen, (chosen.json ? text : indented_json(text)) + "\n");
 }
 
 template <auto run>

@@ -27,8 +27,9 @@ build_last_release() (
     cd "$scratch/release" && git checkout --quiet --detach "$commit" || return
   trap '"${bazel[@]}" clean --expunge' EXIT
   "${bazel[@]}" build //tools:node //tools:ctl //testing/bank:office //testing/bank:wallets \
-    //tools/examples:hundred_shards //tools/examples:shop &&
-    install -D -t "$1" bazel-bin/{tools/{node/node,ctl/ctl,examples/{hundred_shards,shop}},testing/bank/{office,wallets}}
+    //tools/examples:{hundred_shards,shop,booking_host} &&
+    install -D -t "$1" bazel-bin/tools/{node/node,ctl/ctl,examples/{hundred_shards,shop,booking_host}} \
+      bazel-bin/testing/bank/{office,wallets}
 )
 
 # Processes of the last release and of this tree in one cluster.
@@ -36,7 +37,8 @@ check_upgrade() {
   build_last_release "$scratch/older" &&
     tools/bazel test --keep_going --test_env=TROUPE_OLDER="$scratch/older" //testing/bank:office_test \
       //testing/bank:wallets_test //testing/bank:closed_port_test //testing/process:upgrade_test \
-      //testing/process:secret_test //tools/examples:hosts_upgrade_test //testing/api:shop_test
+      //testing/process:secret_test //tools/examples:hosts_upgrade_test //testing/api:shop_test \
+      //testing/api:plain_test
 }
 
 # Instrumented and unoptimised tests need several times the CPU. So fewer of them run at a time, and the

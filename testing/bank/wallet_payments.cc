@@ -15,8 +15,8 @@
 #include "testing/bank/actor_guests.h"
 #include "testing/bank/deployment.h"
 #include "testing/bank/entity_stores.h"
+#include "testing/bank/wallet_program.h"
 #include "testing/simulator/cluster/scenario.h"
-#include "tools/examples/wallet/wallet.h"
 
 struct gift_card {
   using messages = troupe::types<pay>;

@@ -94,7 +94,7 @@ class DocsTest(unittest.TestCase):
         for page, name in (('README.md', 'counter.cc'), (tutorial, 'wallet/wallet.h'),
                            (tutorial, 'wallet/main.cc'), (tutorial, 'wallet/wallet_test.cc'),
                            ('tools/docs/layers/embedding.md', 'dictionary.cc')):
-            _, _, code = self.tree[f'tools/examples/{name}'].partition('\n')  # after its comment
+            code = re.sub(r'\A(//.*\n)+', '', self.tree[f'tools/examples/{name}'])
             self.assertIn(f'```cpp\n{code}```', self.tree[page])
 
     def test_troubleshooting_and_errors_quote_messages_of_the_sources(self):

@@ -1,24 +1,12 @@
 // The shortest service with entities: a counter for each key, over HTTP. The README shows it.
-#include <troupe/actors/entity.h>
+// clang-format off
+#include <troupe/actors/reflect.h>
 
-struct add {
-  int32_t amount = 0;
-};
-struct total {};
-struct counter {
-  using messages = troupe::types<add, total>;
-  using public_messages = messages;  // served over HTTP
+struct [[=troupe::http_api]] counter {
   int64_t value = 0;
 
-  int64_t on(const add& m) { return value += m.amount; }
-  int64_t on(const total& /*m*/) const { return value; }
+  int64_t add(int32_t amount) { return value += amount; }
+  int64_t total() const { return value; }
 };
-auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.amount); }
-auto inspect(auto& f, counter& c) { return TROUPE_FIELDS(f, c.value); }
-TROUPE_MESSAGE_TYPES(200, add, total);  // their type ids on CAF 1.x
 
-void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
-  const auto [host, counters] = troupe::value_or_exit(troupe::spawn_entities<counter>(system));
-  troupe::run_until_stopped(host);
-}
-CAF_MAIN()
+int main(int argc, char** argv) { return troupe::serve<counter>(argc, argv); }

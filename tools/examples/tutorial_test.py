@@ -87,11 +87,14 @@ class PageTest(unittest.TestCase):
         """Where the page sleeps, this waits for the results of the reads that follow."""
         server, = blocks(page, 'example: server')
         client, = blocks(page, 'example: client')
-        address = re.search(r'api-address=(\S+)', server)[1]
+        address = '127.0.0.1:8201'
+        # Those are the defaults of `serve`, which run_bash must see to replace them.
+        server = (f'{server.strip()} -- --troupe.data-dir=$HOME/data '
+                  f'--troupe.address=127.0.0.1:7201 --troupe.api-address={address}')
         before, *after = re.split(r'sleep \d+\n', client)
         waits = ''.join(f'until [[ $({command}) == {shlex.quote(result)} ]]; do sleep 0.2; done\n'
                         for command, result in _RESULT.findall(''.join(after)))
-        self.check(f'{server.strip()} >&2 &\n'
+        self.check(f'{server} >&2 &\n'
                    f'until curl -fso /dev/null {address}/openapi.json; do\n'
                    f'  kill -0 $!; sleep 0.2\ndone\n{before}{waits}{"".join(after)}')
 

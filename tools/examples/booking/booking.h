@@ -1,50 +1,34 @@
 // A workflow with a call, an undo step, a message and a task (tools/docs/guide/workflows.md).
+// clang-format off
 #pragma once
 
+#include <troupe/actors/reflect.h>
 #include <troupe/actors/workflow.h>
 
-struct reserve {
-  uint32_t seats = 0;
-};
-struct release {
-  uint32_t seats = 0;
-};
 struct show {
-  using messages = troupe::types<reserve, release>;
   uint32_t free_seats = 100;
 
-  void on(const release& m) { free_seats += m.seats; }
-  void on(const reserve& m) {
-    if (m.seats > free_seats) throw std::runtime_error("sold out");
-    free_seats -= m.seats;
+  void release(uint32_t seats) { free_seats += seats; }
+  void reserve(uint32_t seats) {
+    if (seats > free_seats) throw std::runtime_error("sold out");
+    free_seats -= seats;
   }
 };
 
-struct confirm {};
-struct print_tickets {
-  using result = std::string;
-  uint32_t seats = 0;
+struct printer {
+  std::string print_tickets(uint32_t seats) const { return std::to_string(seats) + " tickets"; }
 };
-struct booking {
-  using messages = troupe::types<confirm>;
-  using tasks = troupe::types<print_tickets>;
-  using public_messages =
-      troupe::types<booking, confirm, troupe::workflow_result, troupe::cancel_workflow>;
+
+struct [[=troupe::http_api]] booking {
+  using workers = troupe::types<printer>;
   std::string title;
   uint32_t seats = 0;
 
+  void confirm() const {}
   std::string run(troupe::flow<booking>& w) const {
-    w.call<show>("reserve", title, reserve{seats}).get();
-    w.on_undo().call<show>("release", title, release{seats});
-    if (!w.receive<confirm>("confirm", std::chrono::minutes(15)).get())
-      throw std::runtime_error("not confirmed");
-    return w.run("print", print_tickets{seats}).get();
+    w.call<show>(title).reserve(seats).get();
+    w.on_undo().call<show>(title).release(seats);
+    if (!w.receive<^^confirm>(std::chrono::minutes(15)).get()) throw std::runtime_error("not confirmed");
+    return w.run<printer>("print").print_tickets(seats).get();
   }
 };
-
-auto inspect(auto& f, reserve& m) { return TROUPE_FIELDS(f, m.seats); }
-auto inspect(auto& f, release& m) { return TROUPE_FIELDS(f, m.seats); }
-auto inspect(auto& f, show& s) { return TROUPE_FIELDS(f, s.free_seats); }
-auto inspect(auto& f, print_tickets& t) { return TROUPE_FIELDS(f, t.seats); }
-auto inspect(auto& f, booking& b) { return TROUPE_FIELDS(f, b.title, b.seats); }
-TROUPE_MESSAGE_TYPES(200, reserve, release, confirm, booking);

@@ -1,49 +1,36 @@
 // The entity of the tutorial: a wallet for each key.
+// clang-format off
 #pragma once
 
-#include <stdexcept>
-#include <string>
+#include <print>
 
-#include <troupe/actors/entity.h>
+#include <troupe/actors/reflect.h>
 
-struct deposit {
-  uint32_t cents = 0;
-};
-struct pay {
-  std::string to;
-  uint32_t cents = 0;
-};
-struct balance {};
-struct send_receipt {
-  std::string payer;
-  uint32_t cents = 0;
+struct mailer {
+  // A real one would send a mail. It may block, and if it throws, it is called again.
+  void send_receipt(std::string payer, uint32_t cents) const {
+    std::println(stderr, "{:?} has paid {}", payer, cents);
+  }
 };
 
-struct wallet {
-  using messages = troupe::types<deposit, pay, balance>;
-  using public_messages = messages;
-  using tasks = troupe::types<send_receipt>;
+struct [[=troupe::http_api]] wallet {
+  using workers = troupe::types<mailer>;
   static constexpr uint32_t max_payment = 500, max_balance = 10'000;
   int64_t cents = 0;
 
-  int64_t on(const deposit& m) {
-    if (cents + m.cents > max_balance) throw std::runtime_error("the wallet is full");
-    return cents += m.cents;
+  int64_t balance() const { return cents; }
+  int64_t deposit(uint32_t cents) {
+    if (balance() + cents > max_balance) throw std::runtime_error("the wallet is full");
+    return this->cents += cents;
   }
-  int64_t on(const balance& /*m*/) const { return cents; }
-  int64_t on(const pay& m, troupe::entity_effects<wallet>& fx) {
-    if (m.cents > max_payment) throw std::runtime_error("above the limit");
-    if (m.cents > cents) throw std::runtime_error("not enough money");
-    fx.call(m.to, deposit{m.cents});
-    fx.run(send_receipt{fx.key(), m.cents});
-    return cents -= m.cents;
+  int64_t pay(std::string to, uint32_t cents, troupe::entity_effects<wallet>& fx) {
+    if (cents > max_payment) throw std::runtime_error("above the limit");
+    if (cents > balance()) throw std::runtime_error("not enough money");
+    fx.call(to).deposit(cents);
+    fx.run<mailer>().send_receipt(fx.key(), cents);
+    return this->cents -= cents;
   }
-  void on(const troupe::response<deposit, int64_t>& r) {
+  void on(const troupe::response_to<^^deposit>& r) {
     if (!r.result) cents += r.request.cents;
   }
 };
-
-auto inspect(auto& f, deposit& m) { return TROUPE_FIELDS(f, m.cents); }
-auto inspect(auto& f, pay& m) { return TROUPE_FIELDS(f, m.to, m.cents); }
-auto inspect(auto& f, send_receipt& t) { return TROUPE_FIELDS(f, t.payer, t.cents); }
-auto inspect(auto& f, wallet& w) { return TROUPE_FIELDS(f, w.cents); }

@@ -6,8 +6,8 @@
 
 TEST(wallet_test, a_payment_moves_only_money_that_is_there) {
   troupe::entity_world<wallet> world;
-  world.ask<wallet>("ann", deposit{50});
-  EXPECT_EQ(*world.ask<wallet>("ann", pay{"bob", 30}), 20);
-  EXPECT_FALSE(world.ask<wallet>("ann", pay{"bob", 30}));
-  EXPECT_EQ(*world.ask<wallet>("bob", balance{}), 30);
+  EXPECT_EQ(world.ask<wallet>("ann").deposit(50), 50);
+  EXPECT_EQ(world.ask<wallet>("ann").pay("bob", 30), 20);
+  EXPECT_FALSE(world.ask<wallet>("ann").pay("bob", 30));
+  EXPECT_EQ(world.ask<wallet>("bob").balance(), 30);
 }

@@ -1,4 +1,4 @@
-"""Services of plain structs: without options, and on the data of their twins with `inspect`."""
+"""Services of plain structs: without options, and beside a twin with `inspect`."""
 
 import contextlib
 import http.client
@@ -9,7 +9,9 @@ import unittest
 from testing.api import hosts
 from testing.process import nodes, programs
 
-PLAIN, BY_HAND = 'tools/examples/plain/', 'tools/examples/'
+EXAMPLES = 'tools/examples/'
+PLAIN, BY_HAND = EXAMPLES + 'booking_host', 'testing/api/booking_by_hand'
+OLDER = os.environ.get('TROUPE_OLDER')  # a folder with the programs of the last release
 
 
 class PlainTest(unittest.TestCase):
@@ -29,7 +31,7 @@ class PlainTest(unittest.TestCase):
 
     def test_without_options_it_keeps_its_data_and_prints_a_request_that_works(self):
         home = nodes.make_dir()
-        service = programs.Program(self, 'env', f'HOME={home}', PLAIN + 'counter').start()
+        service = programs.Program(self, 'env', f'HOME={home}', EXAMPLES + 'counter').start()
 
         def first_answer():
             with contextlib.suppress(ConnectionRefusedError), contextlib.closing(
@@ -45,22 +47,19 @@ class PlainTest(unittest.TestCase):
         request = service.lines[1].removeprefix('Try: ')
         self.assertEqual(subprocess.check_output(f'no_proxy=* {request} -s', shell=True), b'5\n')
 
-    def test_both_styles_have_one_document_and_replace_each_other_host_by_host(self):
-        for plain, by_hand in (('counter', 'counter'), ('booking', 'booking_host'),
-                               ('subscriptions', 'subscriptions_host')):
-            with self.subTest(plain):
-                host, = hosts.start(self, '', 1, program=BY_HAND + by_hand)
-                document = host.call('/openapi.json', None, 'GET')
-                for program in PLAIN + plain, BY_HAND + by_hand:
-                    self.deploy(host, program)
-                    self.assertEqual(host.call('/openapi.json', None, 'GET'), document)
+    def test_both_styles_have_one_document_and_replace_each_other(self):
+        host, = hosts.start(self, '', 1, program=BY_HAND)
+        document = host.call('/openapi.json', None, 'GET')
+        for program in PLAIN, BY_HAND:
+            self.deploy(host, program)
+            self.assertEqual(host.call('/openapi.json', None, 'GET'), document)
 
     def test_a_run_goes_on_through_a_rollout_of_the_other_style(self):
-        cluster = hosts.start(self, '', 3, program=BY_HAND + 'booking_host')
+        cluster = hosts.start(self, '', 3, program=f'{OLDER}/booking_host' if OLDER else BY_HAND)
         for host in cluster:
             run = f'/booking/{host.number}/run', {'title': 'opera', 'seats': 30 + host.number}
             self.assertEqual(host.call(*run, Prefer='wait=1')[0], 202)
-            self.deploy(host, PLAIN + 'booking')
+            self.deploy(host, PLAIN)
         for host in cluster:
             self.assertEqual(host.call(f'/booking/{host.number}/confirm'), (200, {}))
             self.assertEqual(host.call(f'/booking/{host.number}/result', Prefer='wait=100'),
@@ -68,16 +67,21 @@ class PlainTest(unittest.TestCase):
         status, body = cluster[0].call('/booking/late/run', {'title': 'opera', 'seats': 5})
         self.assertEqual((status, body['error']), (422, "the step 'reserve' has failed: sold out"))
 
-    def test_a_timer_of_the_other_style_fires_and_a_client_calls_methods(self):
-        host, = hosts.start(self, '', 1, program=BY_HAND + 'subscriptions_host')
-        host.call('/account/ann/credit', {'cents': 250})
-        host.call('/subscription/ann/subscribe')
-        self.deploy(host, PLAIN + 'subscriptions')
-        nodes.await_until('a renewal', lambda: host.call('/account/ann/view') == (200, 50), 120)
+    def run_client(self, service):
+        host, = hosts.start(self, '', 1, program=f'{EXAMPLES}{service}_host')
+        return host, programs.Program(self, f'{EXAMPLES}{service}_client',
+                                      f'127.0.0.1:{host.raft_port}').start()
+
+    def test_a_client_calls_methods_and_waits_for_a_change(self):
+        host, client = self.run_client('subscriptions')
+        nodes.await_until('the credit', lambda: host.call('/account/ann/view') == (200, 100), 120)
         self.assertEqual(host.call('/account/ann/debit', {'cents': 1})[0], 404)
-        self.assertEqual(
-            subprocess.check_output([PLAIN + 'client', f'127.0.0.1:{host.raft_port}'], text=True),
-            '50\nnot enough money\n')
+        host.call('/subscription/ann/subscribe')
+        self.assertEqual((client.end(), client.lines), (0, ['100', '0']))
+
+    def test_a_client_starts_a_run_and_waits_for_its_result(self):
+        _, client = self.run_client('booking')
+        self.assertEqual((client.end(), client.lines), (0, ['3 tickets']))
 
 
 if __name__ == '__main__':

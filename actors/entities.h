@@ -87,8 +87,8 @@ class entity_world {
   template <class E>
   entity_client<E> client() {
     static_assert(types<Es...>::template has<E>, "this type is none of the world's entities");
-    return entity_client<E>(
-        entity_detail::call_route([this](const std::string& entry) { return shard_.ask(entry); }));
+    return entity_client<E>(entity_detail::call_route(
+        [this](const auto& entry, const auto& key) { return shard_.ask(entry, key); }));
   }
 
   // Lets time pass, at least a millisecond. Each timer fires at its time, and its calls are handled

@@ -9,6 +9,7 @@
 #include "actors/entities/program/shard_requests.h"
 #include "actors/programs/description/own_request.h"
 #include "actors/programs/effects/call_courier.h"
+#include "actors/programs/typed_front.h"
 #include "actors/protocol/state/wrapper_hooks.h"
 #include "actors/runtime/compat/type_ids.h"
 
@@ -54,8 +55,14 @@ std::string local_shard::read(const std::string& entry) {
   return std::string(*results.begin());
 }
 
-std::string local_shard::ask(const std::string& entry) {
-  auto result = program_.types.is_read.at(type_of_entry(entry)) ? read(entry) : write(entry);
+std::string local_shard::ask(const std::string& entry,
+                             const std::optional<std::string>& idempotency_key) {
+  const bool is_read = program_.types.is_read.at(type_of_entry(entry));
+  const auto sent = idempotency_key && !is_read
+                        ? idempotent_commands(program_.types).with_key(entry, *idempotency_key)
+                        : entry;
+  if (!sent) return error_result(make_error(raft_errc::invalid));
+  auto result = is_read ? read(*sent) : write(*sent);
   deliver_calls();
   return result;
 }

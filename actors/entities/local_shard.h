@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,7 +24,7 @@ class local_shard {
   std::string write(const std::string& entry);
   std::string read(const std::string& entry);
   // Reads or writes, as the entry's handler does, and then delivers the calls.
-  std::string ask(const std::string& entry);
+  std::string ask(const std::string& entry, const std::optional<std::string>& idempotency_key = {});
   // Delivers calls and responses until none is left. Throws std::runtime_error if they never end.
   void deliver_calls();
   // Fires each timer at its time, and delivers its calls then.

@@ -67,14 +67,7 @@ class typed_bundles final : public bundle_wrapper {
   }
 
   std::optional<std::string> with_key(std::string_view command, const std::string& key) override {
-    const auto entry = parse_entry(command);
-    if (!entry || key.empty() || key.size() > max_idempotency_key_bytes) return std::nullopt;
-    auto& schema = schemas_[entry->id];
-    if (!schema) schema = codec::schema::parse(own_.messages.at(entry->id).schema);
-    const auto fingerprint =
-        schema ? codec::hash_of_value(*schema, entry->body) : codec::hash_of(entry->body);
-    return bytes_of({own_request::idempotent{},
-                     codec::encode(idempotent_request{key, fingerprint, std::string(command)})});
+    return idempotent_.with_key(command, key);
   }
 
   uint64_t number_of(const caf::strong_actor_ptr& sender) override {
@@ -135,7 +128,7 @@ class typed_bundles final : public bundle_wrapper {
   std::vector<type_hash> ids_;
   std::string types_, result_types_;
   envelope_answer answer_;
-  std::map<type_hash, std::optional<codec::schema>> schemas_;  // of the writes with keys
+  idempotent_commands idempotent_{own_};
 };
 
 constexpr char foreign_result_follows = 3;
@@ -154,6 +147,18 @@ request_kind encoded_kind(type_hash type, bool is_read) {
 }
 
 }  // namespace
+
+std::optional<std::string> idempotent_commands::with_key(std::string_view command,
+                                                         const std::string& key) {
+  const auto entry = parse_entry(command);
+  if (!entry || key.empty() || key.size() > max_idempotency_key_bytes) return std::nullopt;
+  auto& schema = schemas_[entry->id];
+  if (!schema) schema = codec::schema::parse(own_.messages.at(entry->id).schema);
+  const auto fingerprint =
+      schema ? codec::hash_of_value(*schema, entry->body) : codec::hash_of(entry->body);
+  return bytes_of({own_request::idempotent{},
+                   codec::encode(idempotent_request{key, fingerprint, std::string(command)})});
+}
 
 std::string foreign_result::bytes() const {
   return foreign_result_follows + codec::encode(std::tie(schema, result));

@@ -2,6 +2,7 @@
 // of a leader with other types, and has a client_agent if the handlers deal with clients.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,5 +26,18 @@ front::options with_program(const actor_description& program, front::options o);
 // For each of its kinds, the front then takes `(uint64_t group, std::string entry)`, and responds
 // with `(uint8_t code, std::string result)`.
 front::options with_encoded_requests(front::options o);
+
+// Makes the commands of writes that have an idempotency key.
+class idempotent_commands {
+ public:
+  explicit idempotent_commands(const program_types& own) : own_(own) {}
+
+  // Nothing if the key is empty or too long.
+  std::optional<std::string> with_key(std::string_view command, const std::string& key);
+
+ private:
+  const program_types& own_;
+  std::map<type_hash, std::optional<codec::schema>> schemas_;
+};
 
 }  // namespace troupe

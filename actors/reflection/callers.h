@@ -65,7 +65,7 @@ struct struct_call {
 
 consteval std::string_view why_not_sent(info f, reflection_hooks::use wanted) {
   if (extract<bool>(substitute(^^lists_messages, {parent_of(f)}))) return "is no message, since its struct lists `messages` by hand";
-  if (!mistake_in_methods(parent_of(f)).empty()) return "";  // which has its own sentence
+  if (!mistake_in_methods(parent_of(f), handlers_of(parent_of(f))).empty()) return "";  // which has its own sentence
   if (wanted == reflection_hooks::use::timer) return "needs `[[=troupe::timer_handler]]` to be a timer";
   if (wanted == reflection_hooks::use::task && std::ranges::contains(handlers_of(parent_of(f)), f))
     return "is no task here: name its struct in `using workers = troupe::types<...>`";

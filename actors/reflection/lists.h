@@ -27,6 +27,7 @@ consteval info function_of_workflow(info type) {
 // The public methods and the handlers of timers, also those of public bases unless they are hidden.
 // A static function counts if it takes effects or a context.
 consteval std::vector<info> handlers_of(info type) {
+  const info run = function_of_workflow(type);
   std::vector<info> all, named;
   for (const info m : members_of(type, any_access))
     if ((is_function(m) || is_function_template(m)) && has_identifier(m)) named.push_back(m);
@@ -38,7 +39,7 @@ consteval std::vector<info> handlers_of(info type) {
   for (const info m : named) {
     const bool is_method = is_template(m) || !is_static_member(m) || identifier_of(m) == "on" ||
                            given_type_of(m) != ^^void;
-    if (is_method && identifier_of(m) != "migrate" && m != function_of_workflow(type) &&
+    if (is_method && identifier_of(m) != "migrate" && m != run &&
         (is_public(m) || (is_function(m) && has(m, mark::timer))))
       all.push_back(m);
   }
@@ -99,8 +100,7 @@ consteval bool describes_message(info f) {
   });
 }
 
-consteval std::string mistake_in_methods(info type) {
-  const auto all = handlers_of(type);
+consteval std::string mistake_in_methods(info type, const std::vector<info>& all) {
   const info run = function_of_workflow(type);
   for (const info f : all) {
     if (const auto why = why_no_handler(f, all); !why.empty()) return about(f, why);
@@ -121,24 +121,34 @@ consteval std::string mistake_in_methods(info type) {
   return "";
 }
 
-enum class list : uint8_t { messages, served, timers };
+template <bool HasMistake, class Messages = types<>, class Served = types<>, class Timers = types<>>
+struct found_lists {
+  static constexpr bool has_mistake = HasMistake;
+  using messages = Messages;
+  using served = Served;
+  using timers = Timers;
+};
 
 // A struct with a mistake has no messages, so that no other errors follow.
-consteval info find(list wanted, info type, info listed_timers) {
-  std::vector<info> found;
-  if (!mistake_in_methods(type).empty()) return ^^types<>;
-  for (const info f : handlers_of(type)) {
+consteval info find_lists(info type, info listed_timers) {
+  const auto all = handlers_of(type);
+  if (!mistake_in_methods(type, all).empty()) return ^^found_lists<true>;
+  std::vector<info> messages, served, timers;
+  for (const info f : all) {
     const info m = identifier_of(f) == "on"
                        ? plain_type_of(parameters_of(f)[0])
                        : substitute(^^method, {std::meta::reflect_constant(f)});
-    if (is_a(m, ^^response) || is_a(m, ^^unanswered) || std::ranges::contains(found, m)) continue;
+    if (is_a(m, ^^response) || is_a(m, ^^unanswered)) continue;
+    const auto add_to = [m](std::vector<info>& list) { if (!std::ranges::contains(list, m)) list.push_back(m); };
     const bool is_listed_timer = std::ranges::contains(template_arguments_of(dealias(listed_timers)), m);
     const bool is_timer = is_listed_timer || has(f, mark::timer);
-    const bool is_served = has(f, mark::http_api) || (has(parent_of(f), mark::http_api) && !is_timer);
-    if (wanted == list::timers ? is_timer : is_public(f) && !is_listed_timer && (wanted == list::messages || is_served))
-      found.push_back(m);
+    if (is_timer) add_to(timers);
+    if (!is_public(f) || is_listed_timer) continue;
+    add_to(messages);
+    if (has(f, mark::http_api) || (has(parent_of(f), mark::http_api) && !is_timer)) add_to(served);
   }
-  return substitute(^^types, found);
+  return substitute(^^found_lists, {std::meta::reflect_constant(false), substitute(^^types, messages),
+                                    substitute(^^types, served), substitute(^^types, timers)});
 }
 
 template <class T>
@@ -149,9 +159,9 @@ consteval info listed_timers_of() {
 
 // For codec::refuse. A method that names another of its struct makes the lists before the struct's
 // later bodies are compiled. Reflection has then not seen the methods that return `auto`.
-template <class T, size_t Seen>
+template <class T, bool HasMistake, size_t Seen>
 void check_methods() {
-  static_assert(mistake_in_methods(^^T).empty(), mistake_in_methods(^^T));
+  if constexpr (HasMistake) static_assert(false, mistake_in_methods(^^T, handlers_of(^^T)));
   static_assert(members_of(^^T, any_access).size() == Seen,
                 about(^^T, "names its own methods in calls, timers or steps, so none may return `auto`: write the type"));
 }
@@ -159,10 +169,11 @@ void check_methods() {
 // Of an entity, a workflow or a worker.
 template <class T>
 struct method_lists {
-  static_assert(codec::refuse<check_methods<T, members_of(^^T, any_access).size()>>);
-  using messages = [:find(list::messages, ^^T, listed_timers_of<T>()):];
-  using served = [:find(list::served, ^^T, listed_timers_of<T>()):];
-  using timers = [:find(list::timers, ^^T, listed_timers_of<T>()):];
+  using found = [:find_lists(^^T, listed_timers_of<T>()):];
+  static_assert(codec::refuse<check_methods<T, found::has_mistake, members_of(^^T, any_access).size()>>);
+  using messages = found::messages;
+  using served = found::served;
+  using timers = found::timers;
 };
 template <lists_messages T>
 struct method_lists<T> {

@@ -59,16 +59,28 @@ TEST(ordinary_types_test, rows_sort_by_dates_ids_and_bytes_and_the_time_converts
   EXPECT_EQ(world.ask<book>("b").keys(), all | std::ranges::to<std::vector>());
 }
 
-TEST(ordinary_types_test, typed_handles_can_send_them) {
-  using write = troupe::message_of<^^book::write>;
-  write sent(page::key(2030y / 1 / 31, author(5), {std::byte(200)}), page{*troupe::json_document::parse("[]")}), got;
+template <class T>
+void expect_to_pass_caf(T sent) {
   std::conditional_t<std::constructible_from<caf::binary_serializer, std::nullptr_t, std::vector<char>&>,
                      std::vector<char>, std::vector<std::byte>> wire;
   caf::binary_serializer sink(nullptr, wire);
   ASSERT_TRUE(troupe::compat::apply(sink, sent));
   caf::binary_deserializer source(nullptr, wire);
+  T got;
   ASSERT_TRUE(troupe::compat::apply(source, got));
   EXPECT_EQ(troupe::codec::encode(got), troupe::codec::encode(sent));
+}
+
+TEST(ordinary_types_test, typed_handles_can_send_them) {
+  expect_to_pass_caf(troupe::message_of<^^book::write>(page::key(2030y / 1 / 31, author(5), {std::byte(200)}),
+                                                       page{*troupe::json_document::parse("[]")}));
+}
+
+TEST(ordinary_types_test, typed_handles_can_send_the_messages_of_the_library) {
+  expect_to_pass_caf(troupe::list_entities{"a", "ab", 5});
+  expect_to_pass_caf(troupe::entity_keys{{"a"}, true});
+  expect_to_pass_caf(troupe::read_changes{"cursor"});
+  expect_to_pass_caf(troupe::cancel_workflow{.abandon = true});
 }
 
 TEST(ordinary_types_test, the_texts_of_annotations_reach_openapi) {

@@ -181,6 +181,18 @@ TEST(methods_test, a_derived_worker_stands_in_for_its_base_and_calls_the_world) 
   EXPECT_EQ(world.ask<subscription>("ann").view()->back(), "1 and 1 for ann");
 }
 
+TEST(methods_test, the_idempotency_keys_of_a_world_are_those_of_a_host) {
+  troupe::entity_world<account, subscription> world;
+  const auto credit = [&](int cents) {
+    return world.client<account>().with_idempotency_key("k")["ann"].credit(cents).get();
+  };
+  EXPECT_EQ(credit(5), 5);
+  EXPECT_EQ(credit(5), 5);
+  EXPECT_THAT(credit(6).error().text, testing::HasSubstr("idempotency key"));
+  world.advance(std::chrono::days(30));
+  EXPECT_EQ(credit(6), 11);
+}
+
 TEST(methods_test, timers_calls_notifications_and_tasks_are_methods) {
   troupe::entity_world<account, subscription> world;
   ASSERT_TRUE(world.ask<account>("ann").credit(150));

@@ -9,9 +9,6 @@
 namespace troupe::codec {
 namespace {
 
-// Its zero is no date, so no handler should get that by default.
-bool is_date(const schema::type& t) { return t.what < schema::kind::text && !t.detail.empty(); }
-
 bool write_needs(const schema& all, const schema::part& field) {
   if (field.declared.is_required) return true;
   const auto& t = all.types[field.type];
@@ -41,7 +38,8 @@ request_rules request_rules::of(const schema& described, uint32_t message, use h
     const bool is_lenient = is_in_lenient_struct || t.allows_missing_fields;
     for (uint32_t i = 0; i < t.parts.size(); ++i) {
       const auto& part = t.parts[i];
-      if ((!is_lenient || is_date(described.types[part.type])) &&
+      // A date of zero does not exist, so no handler should get that by default.
+      if ((!is_lenient || described.types[part.type].is_date()) &&
           t.what == schema::kind::structure && write_needs(described, part))
         made.required_fields.emplace(index, i);
       open.emplace_back(part.type, is_lenient);

@@ -83,6 +83,8 @@ struct schema {
     // A time is described as a struct too, but has a `detail`.
     bool is_plain_struct() const { return what == kind::structure && detail.empty(); }
     bool is_protobuf() const;
+    // Of the calendar, or a month.
+    bool is_date() const { return what < kind::text && !detail.empty(); }
     // A sequence or array of `std::byte`.
     bool is_bytes() const { return what >= kind::array && parts.front().name == name_of_byte; }
     friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }

@@ -5,8 +5,6 @@
 #include <troupe/actors/reflect.h>
 #include <troupe/actors/workflow.h>
 
-using namespace std::chrono_literals;
-
 struct guest {
   using key = std::string;
 };
@@ -18,7 +16,7 @@ struct hotel {
   uint64_t book(std::string name, effects& fx) {
     fx.rows<guest>().put(name, {});
     if (fx.rows<guest>().size() > rooms) throw std::runtime_error("no vacancies");
-    fx.after(24h).leave(name);
+    fx.after(std::chrono::days(1)).leave(name);
     return ++bookings;
   }
   [[=troupe::timer_handler]] void leave(std::string name, effects& fx) { fx.rows<guest>().erase(name); }
@@ -48,6 +46,6 @@ TEST(hotel_test, a_guest_has_a_room_for_a_day_unless_the_payment_fails) {
   EXPECT_EQ(world.ask<stays>("ann").result(), 1U);
   EXPECT_EQ(world.ask<stays>("bob").result().error().text, "the step 'charge' has failed: declined");
   EXPECT_EQ(world.ask<hotel>("ritz").vacancies(), 1U);
-  world.advance(24h);
+  world.advance(std::chrono::days(1));
   EXPECT_EQ(world.ask<hotel>("ritz").vacancies(), 2U);
 }

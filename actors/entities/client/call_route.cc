@@ -1,6 +1,5 @@
 #include "actors/entities/client/call_route.h"
 
-#include <map>
 #include <mutex>
 #include <utility>
 
@@ -29,6 +28,11 @@ call_error plain_error_of(const caf::error& why) {
 }
 
 namespace {
+
+call_answer answer_in(const std::string& result) {
+  if (result.starts_with(value_follows)) return result.substr(1);
+  return std::unexpected(plain_error_of(error_in(result)));
+}
 
 // The sender of all calls of a route. A front keeps the order of each sender.
 class call_sender final : public compat::proxy {
@@ -69,22 +73,7 @@ class call_sender final : public compat::proxy {
 
 }  // namespace
 
-struct call_route::local_target {
-  call_answer answer(const std::string& key, const std::string& entry,
-                     const std::optional<std::string>& idempotency_key) {
-    const auto known = results.find({key, idempotency_key});
-    const auto result = known != results.end() ? known->second : run(entry);
-    if (idempotency_key) results.emplace(std::pair(key, idempotency_key), result);
-    if (result.starts_with(value_follows)) return result.substr(1);
-    return std::unexpected(plain_error_of(error_in(result)));
-  }
-
-  std::function<std::string(const std::string& entry)> run;
-  std::map<std::pair<std::string, std::optional<std::string>>, std::string> results = {};
-};
-
-call_route::call_route(std::function<std::string(const std::string& entry)> run)
-    : local_(std::make_shared<local_target>(std::move(run))) {}
+call_route::call_route(local_target run) : local_(std::move(run)) {}
 
 call_route::call_route(const absl::StatusOr<caf::actor>& router, duration request_timeout)
     : router_(router), timeout_(bounded(request_timeout)) {
@@ -105,7 +94,7 @@ std::shared_ptr<open_call> call_route::send(std::string key, std::string entry,
                             "`, but this result has another type: `", name_of_type(result), "`")};
   if (refusal || local_) {
     call->finish(refusal ? std::unexpected(*std::move(refusal))
-                         : local_->answer(key, entry, idempotency_key_));
+                         : answer_in(local_(entry, idempotency_key_)));
     return call;
   }
   auto request = caf::make_message(std::move(key), std::move(entry));

@@ -26,8 +26,10 @@ class call_route {
   // Each call of a route without a router fails with that reason.
   call_route(const absl::StatusOr<caf::actor>& router, duration request_timeout);
 
-  // For an entity_world: `run(entry)` returns the result at once, so nothing waits.
-  explicit call_route(std::function<std::string(const std::string& entry)> run);
+  // For an entity_world. It returns the result at once, so nothing waits.
+  using local_target = std::function<std::string(
+      const std::string& entry, const std::optional<std::string>& idempotency_key)>;
+  explicit call_route(local_target run);
 
   // An empty `entry` stands for a message that could not be decoded again.
   std::shared_ptr<open_call> send(std::string key, std::string entry,
@@ -37,9 +39,7 @@ class call_route {
   call_route with_wait(duration timeout, condition is_met, const std::type_info& result) const;
 
  private:
-  struct local_target;
-
-  std::shared_ptr<local_target> local_;  // in place of a router
+  local_target local_;  // in place of a router
   absl::StatusOr<caf::actor> router_ = caf::actor();
   caf::actor waiting_;  // the router behind a wait; null unless the route waits
   caf::strong_actor_ptr sender_;

@@ -12,6 +12,7 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/error.hpp>
 #include <caf/sec.hpp>
+#include <caf/serializer.hpp>
 
 #include "../../runtime/compat/inspect.h"
 #include "exchanges.h"
@@ -86,9 +87,18 @@ requires between_nodes<T> compat::inspected<Inspector> inspect(Inspector& f, T& 
 }
 }  // namespace core
 
-// All other messages of this namespace stay in their process.
+namespace wire::probe {
+// The call is ambiguous beside any `inspect` for `T`, so no body is instantiated.
+void inspect(const caf::serializer&& f, ...);
 template <class T>
-requires(!between_nodes<T>) void stays_in_process(const T&);
+concept lacks_inspect = requires(const caf::serializer& f, T& x) {
+  inspect(std::move(f), x);
+};
+}  // namespace wire::probe
+
+// CAF's serializers skip the messages of this namespace that have no form for them.
+template <wire::probe::lacks_inspect T>
+void stays_in_process(const T&);
 
 }  // namespace troupe
 

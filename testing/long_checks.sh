@@ -88,7 +88,7 @@ check_conda() {
   options+=" -DCMAKE_CXX_COMPILER=x86_64-conda-linux-gnu-g++ -DCMAKE_EXE_LINKER_FLAGS=-Wl,-rpath-link,$prefix/lib"
   micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
     'cmake>=4.4' glog 'gxx_linux-64>=16' \
-    libabseil libboost-headers libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
+    libabseil libboost-headers libprotobuf nlohmann_json openssl rocksdb simdjson xxhash zstd &&
     check_cmake --test_env=CAF_ROOT --test_env=PATH="$prefix/bin:/usr/bin" --test_env=CMAKE_OPTIONS="$options"
 }
 

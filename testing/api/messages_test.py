@@ -139,9 +139,9 @@ class MessagesTest(unittest.TestCase):
         file, copy = pathlib.Path(old.directory, 'in'), pathlib.Path(old.directory, 'out')
         lines = [json.dumps({'type': 'shelf', 'key': f'k{n}', 'state': {'count': n}})
                  for n in range(3000)]
-        file.write_text('\r\n'.join([*lines, '{"type": "shelf", "key": "x"}']), 'utf-8-sig')
+        file.write_text('\r\n'.join(['', *lines, '{"type": "shelf", "key": "x"}']), 'utf-8-sig')
         ctl.do(old, 'entities')
-        self.assertIn('line 3001: it has no state; nothing was written',
+        self.assertIn('line 3002: it has no state; nothing was written',
                       ctl.run(old.raft_port, 'entities', 'import', file, timeout=30)[2])
         file.write_text('\n'.join([lines[0], lines[0]]), 'utf-8')
         self.assertIn('line 2: an earlier line has this type and key',

@@ -119,7 +119,7 @@ target_compile_definitions(troupe PUBLIC _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
 target_include_directories(troupe SYSTEM PUBLIC "$<BUILD_INTERFACE:${headers}>" "$<BUILD_INTERFACE:${headers}/troupe>")
 target_link_libraries(troupe PUBLIC
   CAF::io CAF::core OpenSSL::SSL Threads::Threads glog::glog protobuf::libprotobuf troupe::zstd xxHash::xxhash
-  absl::any_invocable absl::cleanup absl::cord absl::flat_hash_map absl::flat_hash_set absl::function_ref
+  simdjson::simdjson absl::any_invocable absl::cleanup absl::cord absl::flat_hash_map absl::flat_hash_set absl::function_ref
   absl::inlined_vector absl::status absl::statusor absl::str_format absl::strings absl::time)
 # These are only headers, and no public header includes them.
 target_include_directories(troupe SYSTEM PRIVATE "${TROUPE_BOOST_INCLUDE_DIR}")

@@ -14,8 +14,8 @@ apt_for_arm64() {
 
 apt_for_arm64 update
 apt_for_arm64 install --download-only --no-install-recommends libabsl-dev libc6-dev libcaf-dev \
-  libgoogle-glog-dev libprotobuf-dev libssl-dev libxxhash-dev libzstd-dev nlohmann-json3-dev \
-  libboost-dev
+  libgoogle-glog-dev libprotobuf-dev libsimdjson-dev libssl-dev libxxhash-dev libzstd-dev \
+  nlohmann-json3-dev libboost-dev
 for package in "$root"/apt/archives/*.deb; do dpkg-deb --extract "$package" "$root"; done
 # Debian's is too old for the programs of GCC 16.
 cp --remove-destination "$(aarch64-linux-gnu-g++ -print-file-name=libstdc++.so.6)" "$root/usr/lib/aarch64-linux-gnu/"

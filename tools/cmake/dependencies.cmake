@@ -95,6 +95,9 @@ troupe_require(protobuf::libprotobuf "Protobuf (Debian: libprotobuf-dev)")
 troupe_find_package(glog::glog glog CONFIG NO_SYSTEM_ENVIRONMENT_PATH)
 troupe_require(glog::glog "glog (Debian: libgoogle-glog-dev)")
 
+troupe_find_plain(simdjson::simdjson simdjson simdjson.h)
+troupe_require(simdjson::simdjson "simdjson (Debian: libsimdjson-dev)")
+
 troupe_find_plain(xxHash::xxhash xxhash xxhash.h)
 troupe_require(xxHash::xxhash "xxHash (Debian: libxxhash-dev)")
 

@@ -13,7 +13,7 @@
 namespace troupe::entity_detail {
 namespace {
 
-using nlohmann::json;
+using json = codec::json_value;
 
 constexpr size_t uuid_bytes = 36;
 // Leaves room for the ids that follow.
@@ -47,24 +47,27 @@ struct row_members {
   }
 };
 
-template <class T>
-absl::StatusOr<T> read_members(const json& object) {
-  static const auto* const type =
-      new codec::schema(codec::schema::parse(codec::description_of<T>().schema).value());
-  TROUPE_TRY_LET(const auto bytes, codec::from_parsed_json(*type, object));
-  return codec::decode<T>(bytes).value();
-}
-
-// Null if it is missing.
-json take_member(json& object, const char* name) {
-  if (!object.contains(name)) return nullptr;
-  json value = std::move(object[name]);
-  object.erase(name);
-  return value;
-}
-
 absl::Status wrong_line(const auto&... why) {
   return absl::InvalidArgumentError(absl::StrCat(why...));
+}
+
+// The object may have `others` beside the fields of `T`, and no further member.
+template <class T>
+absl::StatusOr<T> read_members(const json& object, std::initializer_list<std::string_view> others) {
+  static const auto* const type =
+      new codec::schema(codec::schema::parse(codec::description_of<T>().schema).value());
+  const auto is_known = [&](const json& member) {
+    const auto name = member.name().text;
+    return std::ranges::contains(others, name) ||
+           std::ranges::contains(type->root().parts, name, &codec::schema::part::name);
+  };
+  TROUPE_TRY_LET(const auto bytes,
+                 codec::from_parsed_json(*type, object, {.ignores_unknown_fields = true}));
+  for (const auto& member : object)
+    if (!is_known(member))
+      return wrong_line(codec::printable_name(std::string(member.name().text)),
+                        ": there is no such field");
+  return codec::decode<T>(bytes).value();
 }
 
 absl::Status status_of_error(const caf::error& why) {
@@ -80,18 +83,22 @@ class parsed_line {
 
   // The program's `inspect` and `migrate` may throw.
   absl::Status parse(const std::string& line) try {
-    json object;
-    TROUPE_TRY(sources_.parse(line, object, {codec::max_state_depth, max_entity_line_bytes}));
-    if (object.contains("row_type")) return parse_row(object);
-    const json state = take_member(object, "state");
-    json timers = take_member(object, "timers"), tasks = take_member(object, "tasks");
-    TROUPE_TRY_LET(const auto members, read_members<line_members>(object));
+    TROUPE_TRY_LET(const auto parsed,
+                   codec::parse_json(line, {codec::max_state_depth, max_entity_line_bytes}));
+    const auto& object = parsed.root();
+    if (object.find("row_type") != nullptr) return parse_row(object);
+    const auto &state = object["state"], &timers = object["timers"], &tasks = object["tasks"];
+    TROUPE_TRY_LET(const auto members,
+                   read_members<line_members>(object, {"state", "timers", "tasks"}));
+    if ((!timers.is_array() && !timers.is_null()) || (!tasks.is_array() && !tasks.is_null()))
+      return wrong_line("timers and tasks are arrays");
     TROUPE_TRY(set_entity(members.type, members.key));
     last_id = members.last_id;
-    if (state.is_null() && (tasks.empty() || !timers.empty())) return wrong_line("it has no state");
+    if (state.is_null() && (tasks.size == 0 || timers.size != 0))
+      return wrong_line("it has no state");
     if (!state.is_null()) TROUPE_TRY(named("state", add_state(state, members.version)));
-    for (auto& timer : timers) TROUPE_TRY(named("timers", add_effect(timer, kind::timer)));
-    for (auto& task : tasks) TROUPE_TRY(named("tasks", add_effect(task, kind::task)));
+    for (const auto& timer : timers) TROUPE_TRY(named("timers", add_effect(timer, kind::timer)));
+    for (const auto& task : tasks) TROUPE_TRY(named("tasks", add_effect(task, kind::task)));
     return last_id <= max_imported_id ? absl::OkStatus() : wrong_line("an id is above 2^62");
   } catch (...) {
     return wrong_line(to_text(error_of_exception()));
@@ -122,9 +129,9 @@ class parsed_line {
     return status_of_error(check_own_key(key, store_.group(), program_.shard_count()));
   }
 
-  absl::Status parse_row(json& object) {
-    const json key = take_member(object, "row_key"), value = take_member(object, "row");
-    TROUPE_TRY_LET(const auto members, read_members<row_members>(object));
+  absl::Status parse_row(const json& object) {
+    const auto &key = object["row_key"], &value = object["row"];
+    TROUPE_TRY_LET(const auto members, read_members<row_members>(object, {"row_key", "row"}));
     TROUPE_TRY(set_entity(members.type, members.key));
     TROUPE_TRY_LET(const auto id, program_.row_type_named(outcome.entity.type, members.row_type));
     if (program_.description().types.retired.contains(id))
@@ -155,7 +162,7 @@ class parsed_line {
     if (reached < type.versions.oldest.value || reached > table->version())
       return wrong_line("it has version ", reached, ", and the shard takes ",
                         version_range(type.versions.oldest.value, table->version()).text());
-    TROUPE_TRY_LET(const auto bytes, codec::from_parsed_json(type.parsed.value(), value, sources_));
+    TROUPE_TRY_LET(const auto bytes, codec::from_parsed_json(type.parsed.value(), value));
     TROUPE_TRY(status_of_error(check_state(type, bytes)));
     // This gives sets and maps the order that they have in a stored state.
     codec::reader from(bytes, codec::max_state_depth);
@@ -165,10 +172,10 @@ class parsed_line {
   }
 
   // A task begins its attempts anew.
-  absl::Status add_effect(json& object, kind what) {
-    const json message = take_member(object, "message");
-    for (const auto* ignored : {"error", "failed_attempts"}) take_member(object, ignored);
-    TROUPE_TRY_LET(const auto e, read_members<effect_members>(object));
+  absl::Status add_effect(const json& object, kind what) {
+    const auto& message = object["message"];
+    TROUPE_TRY_LET(const auto e,
+                   read_members<effect_members>(object, {"message", "error", "failed_attempts"}));
     const auto& owner = outcome.entity;
     const auto type = program_.messages().find(id_of_name(e.name));
     if (type == program_.messages().end() || type->second.what != what ||
@@ -180,7 +187,7 @@ class parsed_line {
       return wrong_line("each needs a UUID as its task_id");
     if (!is_task && !e.due_ms)
       return wrong_line("each needs a due_ms; a parked one has none, since it has harmed a host");
-    TROUPE_TRY_LET(auto body, codec::from_parsed_json(type->second.wrapped, message, sources_));
+    TROUPE_TRY_LET(auto body, codec::from_parsed_json(type->second.wrapped, message));
     body.insert(0, is_task ? prefix_of_task(e.task_id, owner) : prefix_of_timer(owner.key, e.id));
     if (!program_.description().is_readable.at(type->first)(body))
       return wrong_line(e.name, " cannot be decoded");
@@ -198,7 +205,6 @@ class parsed_line {
 
   const shard_store& store_;
   const shard_program& program_ = store_.program();
-  codec::json_sources sources_;  // only while the line is parsed
   std::set<uint64_t> ids_;
 };
 

@@ -31,7 +31,9 @@ absl::StatusOr<std::string> from_query(
 // As for decode_stored, the bytes may lack the last fields.
 absl::StatusOr<std::string> to_json(const schema& type, std::string_view bytes,
                                     json_style style = {});
-std::string json_of_text(const std::string& bytes);
+// A string, or {"base64": …} if the bytes are no UTF-8.
+std::string json_of_text(std::string_view bytes);
+void append_json_of_text(std::string& out, std::string_view bytes);
 
 // Schemas in OpenAPI 3.0, as a JSON object: those of a message and its result under the given
 // names, and those of their structs and enums. Each of these is called NAME#HASH, where the hash

@@ -1,14 +1,15 @@
 #include "actors/types/json/json_document.h"
 
-#include "actors/types/describe.h"
-#include "actors/types/json/json.h"
+#include "actors/types/json/json_parser.h"
 
-namespace troupe::codec {
+namespace troupe {
 
 std::expected<json_document, std::string> json_document::parse(std::string_view text) {
-  const auto bytes = from_json(description_of<json_document>().with_cpp_names, text);
-  if (!bytes.ok()) return std::unexpected(std::string(bytes.status().message()));
-  return decode<json_document>(*bytes).value();
+  const auto parsed = codec::parse_json(text);
+  if (!parsed.ok()) return std::unexpected(std::string(parsed.status().message()));
+  json_document made;
+  if (!parsed->root().is_null()) made.text_ = parsed->root().on_one_line();
+  return made;
 }
 
-}  // namespace troupe::codec
+}  // namespace troupe

@@ -9,9 +9,6 @@
 #include "../stored_form.h"
 
 namespace troupe {
-// CAF would skip a type of the namespace `troupe` itself, as one that stays in its process
-// (wire.h).
-namespace codec {
 
 // Its text is always valid JSON on one line, so a response can contain it as it is. A new document
 // is `null`.
@@ -25,22 +22,18 @@ class json_document {
   bool operator==(const json_document&) const = default;
 
  private:
-  friend stored_form<json_document>;
+  friend codec::stored_form<json_document>;
 
   std::string text_;  // empty for `null`
 };
 
 template <>
-struct stored_form<json_document> {
+struct codec::stored_form<json_document> {
   using type = std::string;
   static constexpr const char* detail = document_detail;
 
   static const type& save(const json_document& x) { return x.text_; }
   static void load(json_document& x, type text) { x.text_ = std::move(text); }
 };
-
-}  // namespace codec
-
-using codec::json_document;
 
 }  // namespace troupe

@@ -51,7 +51,7 @@ json_form form_of(const schema& all, const schema::type& t, bool is_export) {
     case kind::character:
     case kind::unsigned_number:
     case kind::signed_number:
-      return t.detail.empty() ? json_form::integer : json_form::date;
+      return t.is_date() ? json_form::date : json_form::integer;
     case kind::real:
       return json_form::real;
     case kind::text:
@@ -83,7 +83,7 @@ std::string name_of_alternative(const schema::type& variant, size_t index) {
   return name.empty() ? std::to_string(index) : name;
 }
 
-std::optional<size_t> alternative_named(const schema::type& variant, const std::string& name) {
+std::optional<size_t> alternative_named(const schema::type& variant, std::string_view name) {
   for (size_t i = 0; i < variant.parts.size(); ++i)
     if (name_of_alternative(variant, i) == name) return i;
   for (size_t i = 0; i < variant.parts.size(); ++i)
@@ -92,17 +92,18 @@ std::optional<size_t> alternative_named(const schema::type& variant, const std::
   return std::nullopt;
 }
 
-const schema::part* field_named(const schema::type& object, const std::string& name) {
+const schema::part* field_named(const schema::type& object, std::string_view name) {
   auto field = std::ranges::find(object.parts, name, &schema::part::name);
   if (field == object.parts.end())
     field = std::ranges::find_if(object.parts, [&](const auto& p) { return p.has_name(name); });
   return field != object.parts.end() ? &*field : nullptr;
 }
 
-std::optional<int64_t> enumerator_named(const schema::type& t, const std::string& name) {
+std::optional<int64_t> enumerator_named(const schema::type& t, std::string_view name) {
   for (const auto& [value, current] : t.names)
     if (current == name) return value;
-  return t.former_names.contains(name) ? std::optional(t.former_names.at(name)) : std::nullopt;
+  const auto former = t.former_names.find(std::string(name));
+  return former != t.former_names.end() ? std::optional(former->second) : std::nullopt;
 }
 
 std::optional<wide_integer> whole_number(std::string_view decimal, int shift) {

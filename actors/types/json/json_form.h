@@ -9,6 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "actors/types/json/json_value.h"
 #include "actors/types/schema.h"
 
 namespace troupe::codec {
@@ -41,9 +42,9 @@ inline const schema::type& type_of_part(const schema& all, const schema::type& t
 std::string name_of_alternative(const schema::type& variant, size_t index);
 
 // These three also know former names. A current one wins.
-std::optional<size_t> alternative_named(const schema::type& variant, const std::string& name);
-const schema::part* field_named(const schema::type& object, const std::string& name);
-std::optional<int64_t> enumerator_named(const schema::type& t, const std::string& name);
+std::optional<size_t> alternative_named(const schema::type& variant, std::string_view name);
+const schema::part* field_named(const schema::type& object, std::string_view name);
+std::optional<int64_t> enumerator_named(const schema::type& t, std::string_view name);
 
 // How the query of a URL has a field.
 enum class query_form : uint8_t {
@@ -64,8 +65,6 @@ struct integer_range {
   uint64_t max;
   int64_t min;
 };
-
-__extension__ using wide_integer = __int128;
 
 // A decimal number such as "-1.5E3", times 10^`shift`. Nothing if that has a fraction, or more than
 // 30 digits. The decimal point may be a comma.

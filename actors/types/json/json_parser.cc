@@ -1,177 +1,183 @@
 #include "actors/types/json/json_parser.h"
 
-#include <cmath>
-#include <iterator>
-#include <vector>
+#include <simdjson.h>
 
-#include "absl/strings/ascii.h"
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include "absl/container/flat_hash_set.h"
 #include "absl/strings/str_cat.h"
-#include "actors/types/json/json_form.h"
-#include "actors/types/schema.h"
-#include "storage/try.h"
+#include "absl/strings/strip.h"
 
 namespace troupe::codec {
 namespace {
 
-// The parser does not say where it is, so it reads through an iterator that shares its position.
-struct text_cursor {
-  using iterator_category = std::input_iterator_tag;
-  using value_type = char;
-  using difference_type = std::ptrdiff_t;
-  using pointer = const char*;
-  using reference = char;
+namespace ondemand = simdjson::ondemand;
 
-  char operator*() const { return **at; }
-  text_cursor& operator++() {
-    ++*at;
-    return *this;
-  }
-  bool operator==(const text_cursor& other) const { return *at == *other.at; }
+constexpr std::string_view json_spaces = " \t\r\n";
 
-  const char** at;
-};
-
-using texts_by_address = absl::flat_hash_map<const void*, std::string_view>;
-
-// The content of an object or array keeps its address when that is moved.
-const void* address_of(const nlohmann::json& value) {
-  if (value.is_object()) return value.get_ptr<const nlohmann::json::object_t*>();
-  if (value.is_array()) return value.get_ptr<const nlohmann::json::array_t*>();
-  return &value;
-}
-
-// Its functions are those of nlohmann::json_sax.
-class json_builder {
- public:
-  using json = nlohmann::json;
-
-  json_builder(json& into, json_limits limits, texts_by_address* texts)
-      : limits_(limits), texts_(texts), next_(&into) {}
-
-  absl::Status parse(std::string_view text) {
-    // The parser would take a zero byte for the end.
-    if (text.contains('\0'))
-      return absl::InvalidArgumentError("the JSON has a zero byte; send it as UTF-8, not UTF-16");
-    position_ = text.begin();
-    const auto* end = text.end();
-    if (json::sax_parse(text_cursor{&position_}, text_cursor{&end}, this)) return absl::OkStatus();
-    return absl::InvalidArgumentError(error_);
-  }
-
-  bool null() { return add(nullptr); }
-  bool boolean(bool value) { return add(value); }
-  bool number_integer(int64_t value) { return add(value); }
-  bool number_unsigned(uint64_t value) { return add(value); }
-  bool string(std::string& value) { return add(std::move(value)); }
-  static bool binary(const json::binary_t& /*value*/) { return false; }
-  bool start_object(size_t /*size*/) { return open(json::object()); }
-  bool start_array(size_t /*size*/) { return open(json::array()); }
-  bool end_object() { return end_array(); }
-  bool end_array() {
-    if (texts_ != nullptr) {
-      const auto& done = sources_.back();
-      (*texts_)[address_of(*open_.back())] = {done.begin, position_};
-      for (const auto& [index, text] : done.numbers) (*texts_)[&(*open_.back())[index]] = text;
-      sources_.pop_back();
-    }
-    open_.pop_back();
-    return true;
-  }
-
-  // The text decides, since the value is rounded. Its decimal point is that of the locale.
-  bool number_float(double value, const std::string& text) {
-    const auto n = value == 0 && std::signbit(value) ? std::nullopt : whole_number(text);
-    auto whole = n ? json_of_whole_number(*n) : json();
-    const bool ok = whole.is_null() ? add(value) : add(std::move(whole));
-    if (texts_ != nullptr) keep_number(text.size());
-    return ok;
-  }
-
+// simdjson does not say where or why a text is wrong, so nlohmann's parser reads it again. The
+// functions are those of nlohmann::json_sax.
+struct syntax_checker {
+  static bool null() { return true; }
+  static bool boolean(bool /*value*/) { return true; }
+  static bool number_integer(int64_t /*value*/) { return true; }
+  static bool number_unsigned(uint64_t /*value*/) { return true; }
+  static bool number_float(double /*value*/, const std::string& /*text*/) { return true; }
+  static bool string(const std::string& /*value*/) { return true; }
+  static bool binary(const nlohmann::json::binary_t& /*value*/) { return true; }
+  static bool start_object(size_t /*size*/) { return true; }
+  static bool start_array(size_t /*size*/) { return true; }
+  static bool end_object() { return true; }
+  static bool end_array() { return true; }
   bool key(const std::string& name) {
-    if (open_.back()->contains(name))
-      return fail(path(), printable_name(name), ": it is there twice");
-    next_ = &(*open_.back())[last_key_ = name];
+    last_key = name;
     return true;
   }
-
-  bool parse_error(size_t /*at*/, const std::string& /*token*/, const json::exception& e) {
+  bool parse_error(size_t /*at*/, const std::string& /*token*/, const std::exception& e) {
     constexpr size_t max_shown = 300;
     const std::string what = e.what();
-    return fail("no valid JSON", last_key_.empty() ? "" : " at or after ",
-                printable_name(last_key_), ":", what.substr(what.find(']') + 1, max_shown));
-  }
-
- private:
-  bool add(json value) {
-    if (!open_.empty() && open_.back()->is_array()) next_ = &open_.back()->emplace_back();
-    *next_ = std::move(value);
-    return ++values_ <= limits_.values || fail("JSON has at most ", limits_.values, " values");
-  }
-  // The parser has read one character more, unless the text ends with the number.
-  void keep_number(size_t size) {
-    const std::string_view text(position_ - (absl::ascii_isdigit(position_[-1]) ? 0 : 1) - size,
-                                size);
-    if (!open_.empty() && open_.back()->is_array())
-      sources_.back().numbers.emplace_back(open_.back()->size() - 1, text);
-    else
-      (*texts_)[next_] = text;
-  }
-  bool open(json empty) {
-    if (!add(std::move(empty))) return false;
-    open_.push_back(next_);
-    if (texts_ != nullptr) sources_.push_back({position_ - 1});
-    return open_.size() <= limits_.depth || fail("JSON nests at most ", limits_.depth, " deep");
-  }
-  bool fail(const auto&... why) {
-    error_ = absl::StrCat(why...);
+    absl::StrAppend(&why, last_key.empty() ? "" : " at or after ", printable_name(last_key), ":",
+                    what.substr(what.find(']') + 1, max_shown));
     return false;
   }
 
-  // Of the innermost open object, with a dot at its end.
-  std::string path() const {
-    std::string text;
-    for (size_t i = 1; i < open_.size(); ++i)
-      for (const auto& item : open_[i - 1]->items())
-        if (&item.value() == open_[i])
-          text += open_[i - 1]->is_array() ? "[" + item.key() + "]"
-                                           : (i > 1 ? "." : "") + printable_name(item.key());
-    return text.empty() ? "" : text + ".";
+  std::string last_key = {}, why = "no valid JSON";
+};
+
+std::string why_no_json(std::string_view text) {
+  if (text.contains('\0')) return "the JSON has a zero byte; send it as UTF-8, not UTF-16";
+  syntax_checker checker;
+  nlohmann::json::sax_parse(text, &checker);
+  return checker.why;
+}
+
+// Null if all names differ.
+const json_value* repeated_name_in(const json_value& object) {
+  constexpr size_t few = 16;
+  absl::flat_hash_set<std::string_view> names;
+  for (const auto& value : object) {
+    const auto& name = value.name();
+    if (object.size <= few ? object.find(name.text) != &value : !names.insert(name.text).second)
+      return &name;
+  }
+  return nullptr;
+}
+
+// simdjson checks only what is read, so this reads everything. Each function returns false at the
+// first mistake.
+class json_indexer {
+ public:
+  // `padded` has the text in brackets, so that simdjson treats a lone scalar as any other.
+  json_indexer(std::string_view padded, json_limits limits) : padded_(padded), limits_(limits) {}
+
+  bool add_only_element(ondemand::document& all) {
+    for (auto element : all.get_array())
+      return add(element, 0) && skip_spaces(end_) == padded_.end() - 1;
+    return false;
   }
 
-  struct open_source {
-    const char* begin;
-    // By their indexes, since the elements of an array move until it ends.
-    std::vector<std::pair<size_t, std::string_view>> numbers = {};
-  };
+  std::vector<json_value> values;
+  std::string error;  // empty for a mistake in the syntax
 
+ private:
+  using kind = json_value::kind;
+
+  bool add(simdjson::simdjson_result<ondemand::value> next, size_t depth) {
+    ondemand::value value;
+    if (std::move(next).get(value) != simdjson::SUCCESS) return false;
+    if (++count_ > limits_.values) return fail("JSON has at most ", limits_.values, " values");
+    auto token = value.raw_json_token();
+    token = token.substr(0, token.find_last_not_of(json_spaces) + 1);
+    end_ = token.end();
+    if (token == "[" || token == "{") return add_container(value, token, depth + 1);
+    if (token.starts_with('"')) return add_string(value.get_string());
+    const bool is_boolean = token == "true" || token == "false";
+    values.push_back({token == "null" ? kind::null
+                      : is_boolean    ? kind::boolean
+                                      : kind::number,
+                      token});
+    return !values.back().is_number() || value.get_double().error() == simdjson::SUCCESS;
+  }
+
+  bool add_string(simdjson::simdjson_result<std::string_view> content) {
+    return std::move(content).get(values.emplace_back(kind::string).text) == simdjson::SUCCESS;
+  }
+
+  bool add_container(ondemand::value& value, std::string_view bracket, size_t depth) {
+    if (depth > limits_.depth) return fail("JSON nests at most ", limits_.depth, " deep");
+    const auto at = values.size();
+    values.push_back({bracket == "[" ? kind::array : kind::object});
+    if (!(bracket == "[" ? add_elements(value, at, depth) : add_members(value, at, depth)))
+      return false;
+    end_ = skip_spaces(end_) + 1;
+    values[at].text = {bracket.begin(), end_};
+    values[at].extent = values.size() - at;
+    const auto* twice = values[at].is_object() ? repeated_name_in(values[at]) : nullptr;
+    if (twice == nullptr) return true;
+    has_path_ = true;
+    return fail(".", printable_name(std::string(twice->text)), ": it is there twice");
+  }
+
+  bool add_elements(ondemand::value& array, size_t at, size_t depth) {
+    for (auto element : array.get_array()) {
+      if (!add(element, depth)) return failed_in("[", values[at].size, "]");
+      ++values[at].size;
+    }
+    return true;
+  }
+
+  bool add_members(ondemand::value& object, size_t at, size_t depth) {
+    for (auto member : object.get_object()) {
+      if (!add_string(member.unescaped_key())) return false;
+      const auto name = values.back().text;
+      if (!add(member.value(), depth)) return failed_in(".", printable_name(std::string(name)));
+      ++values[at].size;
+    }
+    return true;
+  }
+
+  const char* skip_spaces(const char* from) const {
+    return std::find_if_not(std::min(from, padded_.end()), padded_.end(),
+                            [](char c) { return json_spaces.contains(c); });
+  }
+  bool fail(const auto&... why) {
+    error = absl::StrCat(why...);
+    return false;
+  }
+  bool failed_in(const auto&... step) { return has_path_ && fail(step..., error); }
+
+  const std::string_view padded_;
   const json_limits limits_;
-  texts_by_address* const texts_;
-  const char* position_ = nullptr;
-  std::vector<open_source> sources_;  // for each of `open_`
-  json* next_;
-  size_t values_ = 0;
-  std::vector<json*> open_;
-  std::string last_key_, error_;
+  const char* end_ = nullptr;  // of the last value, or of the bracket before it
+  size_t count_ = 0;
+  bool has_path_ = false;  // `error` begins with one
 };
 
 }  // namespace
 
-absl::Status json_sources::parse(std::string_view text, nlohmann::json& into, json_limits limits) {
-  return json_builder(into, limits, &texts_).parse(text);
-}
-
-// Within a string, JSON has no line break.
-std::string json_sources::text_of(const nlohmann::json& value) const {
-  const auto found = texts_.find(address_of(value));
-  auto text = found != texts_.end() ? std::string(found->second) : value.dump();
-  std::erase_if(text, [](char c) { return c == '\n' || c == '\r'; });
-  return text;
-}
-
-absl::StatusOr<nlohmann::json> parse_json(std::string_view text, json_limits limits) {
-  nlohmann::json value;
-  TROUPE_TRY(json_builder(value, limits, nullptr).parse(text));
-  return absl::StatusOr<nlohmann::json>(absl::in_place, std::move(value));
+absl::StatusOr<parsed_json> parse_json(std::string_view text, json_limits limits) {
+  struct buffers {
+    std::string padded;
+    ondemand::parser parser;
+  };
+  if (constexpr std::string_view bom = "\xef\xbb\xbf"; text.starts_with(bom))
+    text.remove_prefix(bom.size());
+  auto kept = std::make_shared<buffers>();
+  auto& [padded, parser] = *kept;
+  const auto size = text.size() + 2;
+  padded.reserve(size + simdjson::SIMDJSON_PADDING);
+  padded.append("[").append(text).append("]").append(simdjson::SIMDJSON_PADDING, '\0');
+  if (parser.allocate(size, limits.depth + 4) != simdjson::SUCCESS)
+    return absl::ResourceExhaustedError("there is no memory for so much JSON");
+  json_indexer indexer({padded.data(), size}, limits);
+  if (ondemand::document all;
+      parser.iterate(padded.data(), size, padded.size()).get(all) == simdjson::SUCCESS &&
+      indexer.add_only_element(all))
+    return parsed_json{std::move(indexer.values), std::move(kept)};
+  if (indexer.error.empty()) return absl::InvalidArgumentError(why_no_json(text));
+  return absl::InvalidArgumentError(absl::StripPrefix(indexer.error, "."));
 }
 
 }  // namespace troupe::codec

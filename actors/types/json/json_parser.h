@@ -1,15 +1,15 @@
-// Parses JSON from strangers. Unlike nlohmann::json::parse, it bounds depth and size, and refuses a
-// member that is there twice.
+// Parses JSON from strangers, with simdjson. It bounds depth and size, and refuses a member that is
+// there twice.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include <nlohmann/json.hpp>
-
-#include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
-#include "actors/types/schema.h"
+#include "actors/types/json/json.h"
+#include "actors/types/json/json_value.h"
 
 namespace troupe::codec {
 
@@ -18,24 +18,21 @@ struct json_limits {
   size_t depth = 64, values = 50'000;
 };
 
-// A number such as 5.0 or 1.0E7 becomes an integer.
-absl::StatusOr<nlohmann::json> parse_json(std::string_view text, json_limits limits = {});
+struct parsed_json {
+  const json_value& root() const { return values.front(); }
 
-// Keeps the text of each object, array and real number that it parses, for a json_document.
-class json_sources {
- public:
-  // As parse_json. `text` must outlive this. An object or array of the result may be moved.
-  absl::Status parse(std::string_view text, nlohmann::json& into, json_limits limits = {});
-  // Without line breaks. Any other value gets a new text, which means exactly the same.
-  std::string text_of(const nlohmann::json& value) const;
-
- private:
-  absl::flat_hash_map<const void*, std::string_view> texts_;
+  std::vector<json_value> values;
+  std::shared_ptr<const void> texts;  // into which they point
 };
 
-// As from_json, for what was exported: any field may be missing, a time point may have any count,
+absl::StatusOr<parsed_json> parse_json(std::string_view text, json_limits limits = {});
+
+// As from_json.
+absl::StatusOr<std::string> from_callers_json(const schema& type, const json_value& value,
+                                              json_style style);
+// The same for what was exported: any field may be missing, a time point may have any count,
 // and an enum any number.
-absl::StatusOr<std::string> from_parsed_json(const schema& type, const nlohmann::json& value,
-                                             const json_sources& sources = {});
+absl::StatusOr<std::string> from_parsed_json(const schema& type, const json_value& value,
+                                             json_style style = {});
 
 }  // namespace troupe::codec

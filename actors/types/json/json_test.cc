@@ -4,6 +4,7 @@
 #include <chrono>
 #include <limits>
 #include <map>
+#include <random>
 #include <set>
 
 #include <gmock/gmock.h>
@@ -105,7 +106,7 @@ TEST(json_test, a_result_has_a_field_under_all_its_names_and_an_export_under_one
 
 TEST(json_test, a_request_needs_a_required_field_and_an_import_does_not) {
   EXPECT_EQ(read_as<changed>(R"({"amount":0,"inner":[{}]})"), "inner[0].amount: it is required");
-  EXPECT_EQ(from_parsed_json(type_of<changed>(), nlohmann::json::object()).value(),
+  EXPECT_EQ(from_parsed_json(type_of<changed>(), parse_json("{}")->root()).value(),
             encode(changed{}));
 }
 
@@ -143,6 +144,7 @@ TEST(json_test, numbers_are_exact) {
   expect_form(0.1F, "0.1");
   expect_form(std::numeric_limits<float>::max(), "3.4028235e+38");
   expect_form(-0.0, "-0.0");
+  EXPECT_EQ(read_as<double>("-0"), encode(0.0));
   expect_form(-std::numeric_limits<double>::infinity(), R"("-Infinity")");
   for (const auto* text : {R"("9007199254740993")", "9007199254740993.00"})
     EXPECT_EQ(read_as<int64_t>(text), encode(int64_t{9007199254740993}));
@@ -235,7 +237,7 @@ TEST(json_test, a_timestamp_in_another_unit_is_refused_but_not_in_an_export) {
     EXPECT_THAT(read_as<sys_time<nanoseconds>>(text), StartsWith("it looks like milliseconds"));
     EXPECT_THAT(read_as<sys_seconds>(text), StartsWith("it looks like milliseconds"));
     EXPECT_EQ(read_as<nanoseconds>(text), encode(int64_t{1893456000000}));
-    EXPECT_EQ(text_or_error(from_parsed_json(type_of<sys_seconds>(), parse_json(text).value())),
+    EXPECT_EQ(text_or_error(from_parsed_json(type_of<sys_seconds>(), parse_json(text)->root())),
               encode(int64_t{1893456000000}));
   }
   EXPECT_THAT(read_as<sys_time<milliseconds>>("1893456000"), StartsWith("it looks like seconds"));
@@ -365,7 +367,7 @@ TEST(json_test, a_declaration_lets_fields_be_missing_and_changes_no_schema) {
 TEST(json_test, a_read_and_an_import_may_lack_fields) {
   EXPECT_EQ(text_or_error(from_json(request_type<limits>(request_rules::use::read), "{}")),
             encode(limits()));
-  EXPECT_EQ(text_or_error(from_parsed_json(request_type<limits>(), nlohmann::json::object())),
+  EXPECT_EQ(text_or_error(from_parsed_json(request_type<limits>(), parse_json("{}")->root())),
             encode(limits()));
 }
 
@@ -402,7 +404,8 @@ TEST(json_test, flags_ids_declared_enums_and_imports_take_any_number) {
   EXPECT_EQ(error_of_write<rights>("3"), "");
   EXPECT_EQ(error_of_write<customer_id>("12"), "");
   EXPECT_EQ(error_of_write<port>("7201"), "");
-  EXPECT_EQ(text_or_error(from_parsed_json(request_type<colour>(), 7)), encode(colour{7}));
+  EXPECT_EQ(text_or_error(from_parsed_json(request_type<colour>(), parse_json("7")->root())),
+            encode(colour{7}));
 }
 
 TEST(json_test, an_enum_of_protobuf_takes_only_its_enumerators) {
@@ -417,7 +420,7 @@ TEST(json_test, an_enum_of_protobuf_takes_only_its_enumerators) {
                   from_json(type_of<Type>(), with_kind(kind), {.ignores_unknown_fields = true})),
               "fields.kind: expected an enumerator of google.protobuf.Field.Kind")
         << kind;
-  EXPECT_TRUE(from_parsed_json(type_of<Type>(), parse_json(with_kind("99")).value()).ok());
+  EXPECT_TRUE(from_parsed_json(type_of<Type>(), parse_json(with_kind("99"))->root()).ok());
 }
 
 TEST(json_test, a_struct_has_another_schema_in_a_write_than_in_a_read) {
@@ -444,7 +447,7 @@ TEST(json_test, a_date_is_text_and_a_caller_must_send_one_that_exists) {
               R"(expected a calendar date that exists, such as "2030-01-31")");
   for (const auto stored : {year_month_day{}, 2030y / 1 / 31 + months(1)}) {
     const auto text = to_json(type_of<year_month_day>(), encode(stored)).value();
-    EXPECT_EQ(from_parsed_json(type_of<year_month_day>(), parse_json(text).value()).value(),
+    EXPECT_EQ(from_parsed_json(type_of<year_month_day>(), parse_json(text)->root()).value(),
               encode(stored));
   }
   EXPECT_EQ(read_as<sys_days>(R"("2030-01-31")"), encode(sys_days(2030y / 1 / 31)));
@@ -489,12 +492,8 @@ TEST(json_test, a_document_keeps_its_text_in_a_request_a_query_and_an_import) {
 
   const auto type = type_of<box<json_document>>();
   EXPECT_EQ(from_query(type, {{"value", text}}).value(), encode(document));
-  json_sources sources;
-  const auto line = R"({"state": {"value":)" + text + "}}";
-  nlohmann::json parsed;
-  ASSERT_EQ(sources.parse(line, parsed), absl::OkStatus());
-  const auto state = std::move(parsed["state"]);
-  EXPECT_EQ(from_parsed_json(type, state, sources).value(), encode(document));
+  const auto line = parse_json(R"({"state": {"value":)" + text + "}}").value();
+  EXPECT_EQ(from_parsed_json(type, line.root()["state"]).value(), encode(document));
 }
 
 TEST(json_test, a_document_that_is_a_number_keeps_its_digits) {
@@ -518,7 +517,7 @@ TEST(json_test, an_export_tells_the_document_null_from_none) {
   using maybe = std::optional<json_document>;
   for (const auto& value : {maybe(), maybe(json_document())}) {
     const auto text = to_json(type_of<maybe>(), encode(value)).value();
-    EXPECT_EQ(from_parsed_json(type_of<maybe>(), parse_json(text).value()).value(), encode(value));
+    EXPECT_EQ(from_parsed_json(type_of<maybe>(), parse_json(text)->root()).value(), encode(value));
     EXPECT_EQ(to_json(type_of<maybe>(), encode(value), {.is_for_caller = true}).value(), "null");
   }
   EXPECT_EQ(read_as<maybe>("[]"), encode(maybe(json_document::parse("[]").value())));
@@ -541,6 +540,64 @@ TEST(json_test, two_documents_are_two_requests_for_an_idempotency_key) {
 TEST(json_test, nothing_may_follow_the_value) {
   EXPECT_THAT(read_as<item>("{}{}"), StartsWith("no valid JSON"));
   EXPECT_THAT(read_as<item>(std::string("{}\0x", 4)), HasSubstr("zero byte"));
+}
+
+// nlohmann's parser is the judge. It differs only in taking a name twice, and in ending at a zero.
+TEST(json_test, a_damaged_text_is_taken_exactly_if_it_is_json) {
+  const auto seed = testing::UnitTest::GetInstance()->random_seed();
+  SCOPED_TRACE(seed);
+  std::mt19937 random(seed);
+  const std::vector<std::string> samples{R"({"a": [1, -2.5e3, true, null, {}], "bcd": {"e": []}})",
+                                         R"([ "\u00e9\ud83d\ude00\n", "é", false, [[0]] ])", " 10 ",
+                                         R"("x")", "null"};
+  const std::string_view letters = "[]{}\",:\\ \n\t-+.0129eEutrn\x01\x7f\xc3";
+  for (int round = 0; round < 30'000; ++round) {
+    auto text = samples[random() % samples.size()];
+    for (auto edits = random() % 3; edits > 0; --edits)
+      text.replace(random() % (text.size() + 1), random() % 3, random() % 2,
+                   letters[random() % letters.size()]);
+    const auto expected = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+    const auto parsed = parse_json(text);
+    ASSERT_EQ(parsed.ok(), !expected.is_discarded()) << text;
+    if (!parsed.ok()) continue;
+    ASSERT_EQ(parsed->root().tree(), expected) << text;
+    ASSERT_EQ(nlohmann::json::parse(parsed->root().on_one_line()), expected) << text;
+  }
+}
+
+TEST(json_test, each_byte_is_written_as_earlier_releases_did_so_that_etags_stay) {
+  for (int byte = 0; byte < 256; ++byte)
+    for (const auto* around : {"", "é and a text that is longer than a vector register"}) {
+      const auto text = around + std::string(1, static_cast<char>(byte)) + around;
+      EXPECT_EQ(json_of_text(text), json_of_bytes(text).dump());
+    }
+}
+
+TEST(json_test, a_name_that_is_there_twice_is_found_at_any_depth_and_in_a_large_object) {
+  std::string many = "{";
+  for (int i = 0; i < 100; ++i) many += '"' + std::to_string(i) + "\":0,";
+  EXPECT_EQ(parse_json(R"({"a":[0,)" + many + R"("\u0037":1}]})").status().message(),
+            "a[1].7: it is there twice");
+}
+
+TEST(json_test, a_value_in_a_query_cannot_set_another_field) {
+  EXPECT_THAT(text_or_error(from_query(type_of<item>(), {{"count", R"(1,"name":"x")"}})),
+              StartsWith("count: expected an integer"));
+  EXPECT_THAT(text_or_error(from_query(type_of<basket>(), {{"items", R"([],"inner":[{}])"}})),
+              StartsWith("items: no valid JSON"));
+  EXPECT_EQ(from_query(type_of<item>(), {{"name", "\"\xff"}}).value(), encode(item{"\"\xff"}));
+  EXPECT_THAT(text_or_error(from_query(type_of<item>(), {{"\xff", "1"}})),
+              HasSubstr("there is no such field"));
+  EXPECT_EQ(text_or_error(from_query(type_of<item>(), {{"é", "1"}})), read_as<item>(R"({"é":1})"));
+}
+
+TEST(json_test, an_optional_flag_in_a_query_is_true_false_or_missing) {
+  const auto flag = [](const char* text) {
+    return text_or_error(from_query(type_of<box<std::optional<bool>>>(), {{"value", text}}));
+  };
+  EXPECT_EQ(flag("false"), encode(std::optional(false)));
+  for (const auto* wrong : {"", "yes", "1"})
+    EXPECT_EQ(flag(wrong), "value: expected true or false");
 }
 
 TEST(json_test, depth_and_size_are_bounded) {

@@ -6,6 +6,7 @@
 #include "absl/container/flat_hash_set.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "actors/entities/program/shard_requests.h"
 #include "actors/types/json/json_parser.h"
 #include "storage/env/text_file.h"
@@ -48,13 +49,16 @@ class import_pass {
     std::error_code unused;
     const auto size = std::filesystem::file_size(file, unused);
     progress shown(activity, progress::in_logs::lines);
-    std::string buffer(max_entity_line_bytes + 2, '\0');
+    constexpr size_t capacity = max_entity_line_bytes + 2;
+    const auto buffer = std::make_unique_for_overwrite<char[]>(capacity);
     uint64_t number = 1;
-    for (uint64_t bytes = 0; in->getline(buffer.data(), std::ssize(buffer)); ++number) {
-      const auto line = storage::trim_spaces(
-          {buffer.data(), static_cast<size_t>(in->gcount()) - (in->eof() ? 0 : 1)});
+    for (uint64_t bytes = 0; in->getline(buffer.get(), capacity); ++number) {
+      const auto line = storage::trim_spaces(absl::StripPrefix(
+          {buffer.get(), static_cast<size_t>(in->gcount()) - (in->eof() ? 0 : 1)}, "\xef\xbb\xbf"));
       if (!line.empty()) TROUPE_TRY(add(number, std::string(line)));
-      shown.show(bytes += in->gcount(), size);
+      constexpr uint64_t step = 16 << 10;  // a text for each short line would cost as much as it
+      const auto before = std::exchange(bytes, bytes + in->gcount());
+      if (before == 0 || before / step != bytes / step || bytes == size) shown.show(bytes, size);
     }
     if (!in->eof()) return error_in_line(number, "it has more than 16 MiB, or cannot be read");
     for (size_t shard = 0; shard < batches_.size(); ++shard) TROUPE_TRY(send(shard));
@@ -81,29 +85,27 @@ class import_pass {
 
   // The shard finds all other mistakes.
   absl::Status parse(parsed_line& line) {
-    TROUPE_TRY_LET(const nlohmann::json object,
+    TROUPE_TRY_LET(const auto parsed,
                    codec::parse_json(line.text, {codec::max_state_depth, max_entity_line_bytes}));
-    for (const auto* name : {"timers", "tasks"})
-      has_effects_ |= object.contains(name) && !object[name].empty();
-    const auto key =
-        object.contains("key") ? codec::from_parsed_json(text_, object["key"]).value_or("") : "";
+    const auto& object = parsed.root();
+    has_effects_ |= object["timers"].size != 0 || object["tasks"].size != 0;
+    const auto key = codec::from_parsed_json(text_, object["key"]).value_or("");
     auto found = codec::decode<std::string>(key);
     if (!found) return absl::InvalidArgumentError("expected one object, with a string as its key");
     line.key = *std::move(found);
-    line.is_row = object.contains("row_type");
+    line.is_row = object.find("row_type") != nullptr;
     has_rows_ |= line.is_row;
-    if (object.contains("type") && object["type"].is_string()) {
-      line.entity = codec::hash_of(key + object["type"].get<std::string>());
+    if (object["type"].is_string()) {
+      line.entity = codec::hash_of(key + std::string(object["type"].text));
       if (line.is_row && !seen_.contains(line.entity))
         return absl::InvalidArgumentError("a row needs an earlier line with its type and key");
       if (!line.is_row && !seen_.insert(line.entity).second)
         return absl::InvalidArgumentError("an earlier line has this type and key");
     }
-    if (object.contains("tasks"))
-      for (const auto& task : object["tasks"])
-        if (task.contains("task_id") && task["task_id"].is_string() &&
-            !seen_.insert(codec::hash_of(task["task_id"].get<std::string>())).second)
-          return absl::InvalidArgumentError("an earlier task has this task_id");
+    for (const auto& task : object["tasks"])
+      if (const auto& id = task["task_id"];
+          id.is_string() && !seen_.insert(codec::hash_of(id.text)).second)
+        return absl::InvalidArgumentError("an earlier task has this task_id");
     return absl::OkStatus();
   }
 

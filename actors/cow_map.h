@@ -132,6 +132,15 @@ class cow_map {
   const_iterator last_below(const Key& key) const {
     return iterator_at(seek_back(root(), below(key)));
   }
+  // Calls `visit` with the entries whose keys are less than this one, from the last, until it
+  // returns false. It must not change the map, or keep a reference to an entry.
+  template <class Visit>
+  void visit_below(const Key& key, Visit visit) const {
+    for (auto p = seek_back(root(), below(key)); p.leaf != nullptr;
+         p = seek_back(root(), below(key_in(p.leaf->cells.front()))))
+      for (size_t i = p.at + 1; i-- > 0;)
+        if (!visit(std::as_const(*p.leaf->cells[i]->entry))) return;
+  }
   const_iterator find(const Key& key) const { return iterator_at(place_of(key)); }
   bool contains(const Key& key) const { return place_of(key).leaf != nullptr; }
   size_t count(const Key& key) const { return contains(key) ? 1 : 0; }

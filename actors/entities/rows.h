@@ -126,7 +126,7 @@ class row_reader {
     rows_->scan(
         type_,
         {encode(range.from), encode(range.after), encode(range.before), range.limit, is_backward},
-        [&](const std::string& key, const std::string& row) {
+        [&](std::string_view key, std::string_view row) {
           found.emplace_back(decode<key_type>(key), decode<R>(row));
         });
     return found;

@@ -43,6 +43,17 @@ TEST(cow_map_test, it_behaves_as_a_map_and_no_copy_sees_later_changes) {
   for (const auto& [copy, as_it_was] : copies) EXPECT_EQ(content_of(copy), as_it_was);
 }
 
+TEST(cow_map_test, visit_below_goes_backward_until_it_is_stopped) {
+  cow_map<int, int> map;
+  for (int key = 0; key < 1000; ++key) map[key] = key;
+  int expected = 700;
+  map.visit_below(701,
+                  [&](const auto& entry) { return entry.first == expected-- && expected > 9; });
+  EXPECT_EQ(expected, 9);
+  map.visit_below(10, [&](const auto& entry) { return entry.first == expected--; });
+  EXPECT_EQ(expected, -1);
+}
+
 TEST(cow_map_test, last_below_finds_the_entry_before_any_key) {
   std::mt19937 rng(1);  // NOLINT(bugprone-random-generator-seed): the same run each time
   tested_map map;

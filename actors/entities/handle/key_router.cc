@@ -1,12 +1,11 @@
 #include "actors/entities/handle/key_router.h"
 
-#include <algorithm>
-#include <iterator>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "actors/entities/handle/change_reader.h"
+#include "actors/entities/handle/page_merger.h"
 #include "actors/entities/program/keys.h"
 #include "actors/programs/sessions/idempotent_message.h"
 #include "actors/runtime/compat/proxy.h"
@@ -18,36 +17,40 @@
 namespace troupe::entity_detail {
 namespace {
 
-// Merges the pages of all shards into one. One page from each shard is enough, since a key that is
-// among the first `limit` of all keys is also among the first `limit` of its shard.
-struct page_merger {
-  void add(entity_keys page) {
-    auto& keys = merged.keys;
-    std::ranges::move(page.keys, std::back_inserter(keys));
-    std::ranges::sort(keys);
-    merged.has_more |= page.has_more || keys.size() > limit;
-    keys.resize(std::min(keys.size(), limit));
-    if (--awaited_pages == 0 && promise.pending()) promise.deliver(std::move(merged));
-  }
-  void fail(const caf::error& why) {
-    if (promise.pending()) promise.deliver(why);
+// The state of an actor that answers one listing. Its requests need no timeout, since a front
+// answers each request within its own timeout.
+class listing : public std::enable_shared_from_this<listing> {
+ public:
+  listing(caf::event_based_actor* self, caf::actor front, page_merger merger)
+      : self_(self), front_(std::move(front)), merger_(std::move(merger)) {}
+
+  void advance() {
+    const auto requests = merger_.next_requests();
+    if (requests.empty()) return promise_.deliver(std::move(merger_).page());
+    awaited_pages_ = requests.size();
+    for (const auto& [shard, request] : requests)
+      self_->request(front_, caf::infinite, shard, request)
+          .then(
+              [this, kept = shared_from_this(), shard](entity_keys& page) {
+                merger_.add(shard, std::move(page));
+                if (--awaited_pages_ == 0) advance();
+              },
+              [this, kept = shared_from_this()](const caf::error& why) {
+                if (promise_.pending()) promise_.deliver(why);
+              });
   }
 
-  caf::response_promise promise;
-  size_t limit = 0, awaited_pages = 0;
-  entity_keys merged = {};
+ private:
+  caf::event_based_actor* const self_;
+  const caf::actor front_;
+  caf::response_promise promise_ = self_->make_response_promise();
+  page_merger merger_;
+  size_t awaited_pages_ = 0;
 };
 
-// An actor that answers one listing. Its requests need no timeout, since a front answers each
-// request within its own timeout.
 caf::behavior lister(caf::event_based_actor* self, const caf::actor& front, size_t shards) {
   return {[self, front, shards](const list_entities& m) {
-    const auto merger =
-        std::make_shared<page_merger>(page_merger{self->make_response_promise(), m.limit, shards});
-    for (uint64_t shard = 0; shard < shards; ++shard)
-      self->request(front, caf::infinite, shard, m)
-          .then([merger](entity_keys& page) { merger->add(std::move(page)); },
-                [merger](const caf::error& why) { merger->fail(why); });
+    std::make_shared<listing>(self, front, page_merger(m, shards))->advance();
     return caf::delegated<entity_keys>();
   }};
 }

@@ -70,6 +70,12 @@ class entity_table {
   uint64_t oldest_stored_version() const;
   // Converts the state to the program's type, and migrates it to version().
   absl::StatusOr<std::string> load(const stored& state, const entity_type& as) const;
+  // Whether an earlier load() has shown that it would return the same bytes.
+  bool loads_unchanged(const stored& state) const {
+    const auto& from = layouts_[state.layout];
+    return from.version == version() && from.to_own && from.to_own->ok() &&
+           (*from.to_own)->keeps_bytes();
+  }
   // Brings a state in this program's types from the version `from` to that of the table.
   absl::StatusOr<std::string> migrate(std::string state, uint64_t from,
                                       const entity_type& as) const;

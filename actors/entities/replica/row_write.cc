@@ -130,6 +130,7 @@ void row_write::scan(type_hash type, const encoded_row_range& range, row_sink si
   if (range.after) keys.from = std::max(keys.from, prefix + ordered(type, *range.after) + '\0');
   if (range.before) keys.before = std::min(keys.before, prefix + ordered(type, *range.before));
   const auto& key_type = *shard_.program().at(type).key;
+  const auto* table = shard_.store().table_of(type);
   auto left = range.limit;
   std::optional<std::string> first;
   scan_merged(
@@ -138,7 +139,9 @@ void row_write::scan(type_hash type, const encoded_row_range& range, row_sink si
       [&](std::string_view record, const entity_table::stored& stored) {
         if (!first) first = record.substr(prefix.size());
         const auto key = from_ordered_key(key_type, record.substr(prefix.size()));
-        const auto row = load_row(*this, shard_.store(), type, stored);
+        const bool is_ready = stored.layout == own_layout || table->loads_unchanged(stored);
+        const auto converted = is_ready ? "" : load_row(*this, shard_.store(), type, stored);
+        const auto row = is_ready ? stored.bytes : converted;
         count_read(key.size() + row.size());
         sink(key, row);
         return --left > 0;

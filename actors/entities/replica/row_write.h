@@ -40,7 +40,7 @@ class row_write {
   struct refusal : std::runtime_error {
     using runtime_error::runtime_error;
   };
-  using row_sink = absl::FunctionRef<void(const std::string& key, const std::string& row)>;
+  using row_sink = absl::FunctionRef<void(std::string_view key, std::string_view row)>;
 
   // Both must outlive it.
   row_write(const shard_draft& shard, const entity_id& owner) : shard_(shard), owner_(owner) {}

@@ -17,9 +17,9 @@ class memory_map final : public record_map {
 
   void scan(const key_range& range, visitor visit) const override {
     if (range.is_backward) {
-      for (auto r = records_.last_below(range.before);
-           r != records_.end() && r->first >= range.from; r = records_.last_below(r->first))
-        if (!visit(r->first, r->second)) return;
+      records_.visit_below(range.before, [&](const auto& r) {
+        return r.first >= range.from && visit(r.first, r.second);
+      });
     } else {
       for (auto r = records_.lower_bound(range.from);
            r != records_.end() && (range.before.empty() || r->first < range.before); ++r)

@@ -87,7 +87,7 @@ std::string run_store::save() {
 void run_store::load_steps() {
   if (std::exchange(has_all_steps_, true) || journal_.row_bytes == 0) return;
   std::vector<journal_step> all;
-  rows_->scan(table<journal_page>(), {}, [&](const std::string& /*key*/, const std::string& bytes) {
+  rows_->scan(table<journal_page>(), {}, [&](std::string_view /*key*/, std::string_view bytes) {
     auto page = codec::decode<journal_page>(bytes);
     if (!page || page->steps.size() != steps_per_page) rows_->refuse_unloadable();
     std::ranges::move(page->steps, std::back_inserter(all));
@@ -203,7 +203,7 @@ std::vector<std::pair<journal_item::key, journal_value>> run_store::first_items(
   std::vector<std::pair<journal_item::key, journal_value>> found;
   rows_->scan(table<journal_item>(),
               {.from = codec::encode(from), .before = codec::encode(before), .limit = limit},
-              [&](const std::string& key, const std::string& row) {
+              [&](std::string_view key, std::string_view row) {
                 auto item = codec::decode<journal_item>(row);
                 if (!item) rows_->refuse_unloadable();
                 found.emplace_back(codec::decode<journal_item::key>(key).value(),

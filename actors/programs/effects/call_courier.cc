@@ -36,8 +36,12 @@ std::optional<std::string> response_to(const actor_description& program, uint64_
 
 numbered_entries responses_to(const actor_description& program, const numbered_entries& calls,
                               const types_envelope& results) {
-  auto expected = program.types;
-  for (const auto& [id, call] : program.calls) expected.messages.at(id).result = call.result;
+  program_types expected;
+  for (const auto& [number, bytes] : calls)
+    if (const auto call = program.calls.find(type_of_entry(bytes));
+        call != program.calls.end() && !expected.messages.contains(call->first))
+      expected.messages[call->first] = {.name = program.types.messages.at(call->first).name,
+                                        .result = call->second.result};
   const translator to_own(results.types, expected, translator::part::result);
   numbered_entries responses;
   for (size_t i = 0; i < std::min(calls.size(), results.messages.size()); ++i) {

@@ -1,7 +1,7 @@
 // Many Raft groups in one process. tools/docs/layers/groups.md is the manual.
 //
-// A host has one port, one link to each other host, one journal, and a few threads. Each of its
-// replicas is a node with its own actors and its own `raft` handle, and has the host's id.
+// The groups of a host share its port, its links to other hosts, its journal and its threads. Each
+// replica is a node with its own actors and its own `raft` handle, and has the host's id.
 #pragma once
 
 #include <map>

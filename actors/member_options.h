@@ -93,7 +93,7 @@ void add_options(caf::config_option_set& custom_options);
 absl::StatusOr<member_options> options_of(const caf::actor_system_config& config);
 
 // A config with prepare_remote and add_options, for `caf_main` or as a base class. Its defaults are
-// those of `tune`, except that CAF keeps its number of threads. The program's own settings win, and
+// those of `tune`, except that CAF gets at least four workers. The program's own settings win, and
 // with `scheduler.policy` it gets CAF's scheduler.
 struct host_config : caf::actor_system_config {
   host_config();

@@ -18,9 +18,9 @@ void prepare_remote(caf::actor_system_config& config, const core::timing& timing
 // start of a node or client on. The option `--troupe.network=middleman-tls` implies it.
 void allow_openssl_renewal(caf::actor_system_config& config);
 
-// For a program whose main work is its nodes. Runs their quick actors in the thread of the
-// sockets (runtime/tuned_scheduler.h), and sets CAF's threads, throughput and polling for low
-// latency. Later settings override these. A host_config has all of this but the number of threads.
+// For a program whose main work is its nodes. Runs their quick actors in the threads of
+// their sockets (runtime/tuned_scheduler.h), and sets CAF's threads, throughput and polling for low
+// latency. Later settings override these. A host_config has all of this, but at least four workers.
 void tune(caf::actor_system_config& config);
 
 }  // namespace troupe

@@ -175,7 +175,8 @@ void coordinator::on_tick(const tick& t) {
   // When thousands of groups wake at once, a pulse waits behind a message of each.
   pulses_.send(due.value_or(now()),
                std::max(host_.load.pace.peak() - host_.load.pace.shortest(), duration()) / 2);
-  for (const auto& pool : {host_.disk_threads, host_.program_threads})
+  if (host_.disk_threads) host_.disk_threads->relieve();
+  for (const auto& pool : host_.program_threads)
     if (pool) pool->relieve();
   if (now() >= next_sweep_) sweep();
   const bool late = pulses_.take_late();

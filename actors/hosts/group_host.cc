@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <random>
-#include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/coordinator.h"
@@ -23,6 +22,8 @@
 #include "actors/protocol/edge/stopping.h"
 #include "actors/protocol/messages/placement.h"
 #include "actors/runtime/compat/system.h"
+#include "actors/runtime/strands.h"
+#include "actors/runtime/tuned_scheduler.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -80,8 +81,16 @@ absl::Status check_host(const group_host_options& o) {
 
 std::shared_ptr<host_context> context_for(caf::actor_system& system, const group_host_options& o) {
   auto host = std::make_shared<host_context>(o.timing, o.budgets);
-  host->disk_threads = pool_of(system, o.disk_threads);
-  host->program_threads = pool_of(system, std::clamp(std::thread::hardware_concurrency(), 2u, 64u));
+  host->disk_threads = pool_of(system, o.disk_threads, "troupe.disk");
+  runtime::start_event_loops(system);
+  const auto strands = runtime::strands_of(system);
+  // A pool uses its further threads only while a handler is slow.
+  const auto size = std::max<size_t>(2, runtime::threads_of(system.config()) / strands);
+  host->program_threads.resize(strands);
+  for (size_t strand = 0; strand < strands; ++strand) {
+    const runtime::strand_scope scope(strand);
+    host->program_threads[strand] = pool_of(system, size, absl::StrCat("troupe.apply", strand));
+  }
   host->deadline_thread = pool_of(system, 1);
   host->addresses = o.cluster;
   host->addresses[o.id] = o.address;

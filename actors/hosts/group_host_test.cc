@@ -16,6 +16,7 @@
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/replicated.h"
+#include "actors/runtime/strands.h"
 #include "actors/transport_network.h"
 #include "storage/on_disk.h"
 
@@ -526,7 +527,8 @@ TEST_F(group_host_test, threads_and_open_files_do_not_grow_with_the_groups) {
     add(1, absl::StrCat(i));
   }
   // A pool adds threads when a busy machine holds up all that it has.
-  const size_t pools = size_t{2} * (4 + std::thread::hardware_concurrency());
+  // A strand's loop takes a thread and three descriptors.
+  const size_t pools = size_t{2} * (4 + 2 * runtime::threads_of(caf::actor_system_config()));
   EXPECT_LT(entries_of("/proc/self/task") + entries_of("/proc/self/fd"), before + pools + 20);
 }
 

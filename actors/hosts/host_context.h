@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/hosts/worker_board.h"
 #include "actors/node_config.h"
@@ -41,7 +42,8 @@ struct host_context {
 
   // The following fields are set before the first replica starts. An actor system without threads
   // has no pools.
-  std::shared_ptr<runtime::thread_pool> disk_threads, program_threads, deadline_thread;
+  std::shared_ptr<runtime::thread_pool> disk_threads, deadline_thread;
+  std::vector<std::shared_ptr<runtime::thread_pool>> program_threads{1};  // by strand
   journal_actor journal;  // null: each log syncs by itself
   coordinator_actor coordinator;
   std::map<node_id, std::string> addresses;  // of this host and those in `cluster`

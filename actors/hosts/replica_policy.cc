@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/host_context.h"
+#include "actors/runtime/strands.h"
 #include "caf/send.hpp"
 
 namespace troupe {
@@ -71,7 +72,7 @@ policy_ptr make_replica_policy(const replica_context& replica, node_id id,
       .is_removal_routine = true,
       .own_advice = std::bind_front(replica_advice, replica.name, id),
       .disk_threads = host->disk_threads,
-      .program_threads = host->program_threads,
+      .program_threads = host->program_threads.at(runtime::strand_scope::current()),
       .deadline_thread = host->deadline_thread,
       .journal = host->journal,
       .share = node_share(std::shared_ptr<const host_load>(host, &host->load)),

@@ -13,6 +13,7 @@
 #include "actors/hosts/routing.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/runtime/compat/thread.h"
+#include "actors/runtime/strands.h"
 #include "proto/check.h"
 #include "proto/trace_subject.h"
 #include "storage/try.h"
@@ -269,6 +270,8 @@ absl::Status replica_set::save(const proto::Group& record) {
 absl::Status replica_set::run(const proto::Group& record, bool joins) {
   const auto& name = record.name();
   const trace::subject of(name);
+  const runtime::strand_scope scope(
+      runtime::strand_of_group(name, options_.node.replica.host->program_threads.size()));
   absl::StatusOr<raft> node;
   try {
     node = start_node_of(record, joins);

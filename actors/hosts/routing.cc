@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include <xxhash.h>
 
@@ -103,28 +104,37 @@ void router::open(const caf::strong_actor_ptr& coordinator, const caf::strong_ac
 
 void router::set_server(group_id group, const server_actor& server) {
   auto other = caf::actor_cast<caf::strong_actor_ptr>(server);
-  const std::lock_guard lock(mutex_);
-  servers_[group.value].swap(other);
-  if (!server) servers_.erase(group.value);
+  auto& [mutex, servers] = stripe_of(group);
+  const std::lock_guard lock(mutex);
+  servers[group.value].swap(other);
+  if (!server) servers.erase(group.value);
 }
 
 // The last handle of an actor runs its destructor, so they are dropped without the lock.
 void router::close() {
+  std::vector<decltype(stripe::servers)> dropped_servers;
+  for (auto& [mutex, servers] : stripes_) {
+    const std::lock_guard lock(mutex);
+    dropped_servers.push_back(std::exchange(servers, {}));
+  }
   std::unique_lock lock(mutex_);
-  const auto dropped = std::tuple(std::exchange(servers_, {}), std::exchange(coordinator_, nullptr),
-                                  std::exchange(registry_, nullptr));
+  const auto dropped =
+      std::pair(std::exchange(coordinator_, nullptr), std::exchange(registry_, nullptr));
   lock.unlock();
   kill_proxy(nullptr, caf::exit_reason::user_shutdown);
 }
 
 template <class Request>
 caf::strong_actor_ptr router::receiver_of(const Request& m) {
-  const std::lock_guard lock(mutex_);
   if constexpr (std::is_same_v<Request, admin_request>)
-    if (const auto* command = std::get_if<host_command>(&m.command))
+    if (const auto* command = std::get_if<host_command>(&m.command)) {
+      const std::lock_guard lock(mutex_);
       return command->is_pulse ? coordinator_ : registry_;
-  const auto found = servers_.find(m.group.value);
-  return found == servers_.end() ? nullptr : found->second;
+    }
+  auto& [mutex, servers] = stripe_of(m.group);
+  const std::lock_guard lock(mutex);
+  const auto found = servers.find(m.group.value);
+  return found == servers.end() ? nullptr : found->second;
 }
 
 void router::forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,

@@ -1,10 +1,11 @@
-// How many groups share one link and one port.
+// How many groups share the links and one port.
 //
 //   replicator ─► group's proxy ─► peer_link ══► router ─► the group's server
 //
 // Both ends are CAF proxies, which pass a message on in its sender's thread.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <mutex>
 #include <string_view>
@@ -46,14 +47,21 @@ class router final : public compat::proxy {
   void close();
 
  private:
+  // Some of the groups. All strands look for servers, and must not wait for each other.
+  struct stripe {
+    std::mutex mutex;
+    absl::flat_hash_map<uint64_t, caf::strong_actor_ptr> servers;
+  };
+
+  stripe& stripe_of(group_id group) { return stripes_[group.value % stripes_.size()]; }
   void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
                compat::context* where) override;
   template <class Request>
   caf::strong_actor_ptr receiver_of(const Request& m);
 
   const std::shared_ptr<const cluster_identity> cluster_;
+  std::array<stripe, 64> stripes_;
   std::mutex mutex_;
-  absl::flat_hash_map<uint64_t, caf::strong_actor_ptr> servers_;
   caf::strong_actor_ptr coordinator_, registry_;
 };
 

@@ -19,7 +19,8 @@ size_t admission::limit_of(kind of) const {
 
 absl::StatusOr<std::shared_ptr<void>> admission::admit(const hello& caller) {
   const kind of = caller.from ? node : caller.is_client ? client : tool;
-  const auto limit = limit_of(of);
+  // The first strand of a peer can stand in for its others, so those leave room for first ones.
+  const auto limit = limit_of(of) / (of == node && caller.strand != 0 ? 2 : 1);
   const bool has_room = open_[of]++ < limit;
   std::shared_ptr<void> place(this, [me = shared_from_this(), of](void*) { --me->open_[of]; });
   if (has_room) return place;

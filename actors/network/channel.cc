@@ -77,10 +77,8 @@ caf::behavior channel::make_behavior() {
   if (num_connections() == 0) {
     end("closed");
   } else {
-    socket_ = connections().front();
+    use_socket(connections().front());
     who_ = remote_addr(socket_);
-    configure_read(socket_, caf::io::receive_policy::at_most(small_read));
-    ack_writes(socket_, true);
     if (!accepted_) greet();
     on_tick();
   }
@@ -113,6 +111,7 @@ void channel::on_data(const caf::io::new_data_msg& m) {
   send_wire();  // what the TLS session itself has to say
   if (!arrived.ok()) return end(std::string(arrived.status().message()));
   auto bytes = *arrived;
+  const bool was_greeting = stage_ == stage::greeting;
   while (stage_ != stage::ending) {
     const auto whole = reader_.read(bytes);
     if (!whole.ok()) return end(std::string(whole.status().message()));
@@ -124,6 +123,17 @@ void channel::on_data(const caf::io::new_data_msg& m) {
   if (encryption_.on()) send_output();  // what waited for its handshake
   const bool large = reader_.missing() > small_read;
   configure_read(socket_, caf::io::receive_policy::at_most(large ? large_read : small_read));
+  // Hosts with as many strands have the same groups in each.
+  if (was_greeting && stage_ == stage::open && accepted_ && strand_ != 0 && !caf_sends_) {
+    move_to_strand(strand_, socket_);
+    send(this, wake{});
+  }
+}
+
+void channel::use_socket(caf::io::connection_handle socket) {
+  socket_ = socket;
+  configure_read(socket_, caf::io::receive_policy::at_most(small_read));
+  ack_writes(socket_, true);
 }
 
 void channel::on_closed() {
@@ -157,6 +167,7 @@ bool channel::on_handshake() {
   other_ = theirs->node;
   stage_ = stage::open;
   if (accepted_) {
+    strand_ = theirs->greeting.strand;
     take_hint(*theirs);
     greet();  // it may end the channel, which forgets the hint
     send(options_.listener, greeted{options_.number});
@@ -347,7 +358,7 @@ void channel::send_wire() {
 void channel::greet(const std::string& refusal) {
   basp::handshake mine{
       .node = alias_,
-      .greeting = {options_.here->self, options_.to, refusal, options_.here->is_client}};
+      .greeting = {options_.here->self, options_.to, refusal, options_.here->is_client, strand_}};
   mine.self = {options_.here->address, options_.here->listen_host, hints_->process()};
   mine.applications = applications_of(config());
   if (options_.here->server && refusal.empty()) {
@@ -407,7 +418,7 @@ void channel::hang_up() {
 caf::actor open_channel(caf::actor_system& system, int socket,
                         std::shared_ptr<const network_identity> here, node_id to,
                         std::string address) {
-  auto& backend = system.middleman().backend();
+  auto& backend = runtime::sockets_of_strand(system);
   caf::actor_config config{&backend};
   return system.spawn_class<channel, caf::no_spawn_options>(
       config,

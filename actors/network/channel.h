@@ -108,6 +108,7 @@ class channel final : public runtime::loop_broker {
 
   void on_data(const caf::io::new_data_msg& m);
   void on_closed();
+  void use_socket(caf::io::connection_handle socket) override;
   bool on_handshake();
   std::string objection_to(const hello& theirs) const;
   std::string take_role(const hello& theirs);
@@ -132,6 +133,7 @@ class channel final : public runtime::loop_broker {
 
   options options_;
   const bool accepted_;
+  uint32_t strand_ = compat::strand_scope::current();  // of the side that has called
   caf::io::connection_handle socket_;
   std::string who_;  // the other side's address
   encryption encryption_;
@@ -156,7 +158,8 @@ class channel final : public runtime::loop_broker {
   caf::response_promise opener_;
 };
 
-// Starts a channel on a connection that was just established. The channel owns `socket`.
+// Starts a channel in the current strand, on a connection that was just established. The channel
+// owns `socket`.
 caf::actor open_channel(caf::actor_system& system, int socket,
                         std::shared_ptr<const network_identity> here, node_id to,
                         std::string address);

@@ -16,6 +16,7 @@ struct hello {
   // Why the one who was called does not want to talk.
   std::string refusal = {};
   bool is_client = false;  // with `from` 0: a client process, and no tool
+  uint32_t strand = 0;     // of the groups whose requests will follow (runtime/strands.h)
 };
 
 std::string encode(const hello& h);

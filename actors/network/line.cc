@@ -30,6 +30,11 @@ line::line(peer_link_actor::pointer self, const link_options& options, bool urge
       by_name_{{options.backoff_min, options.backoff_max}},
       by_hint_{{hint_interval, hint_timeout}} {
   if (!urgent && options.is_client) return;
+  // A link that starts late follows no hints: it could not tell a copy from its original.
+  if (options.first_link) {
+    try_later(by_name_);
+    return;
+  }
   connect();
   if (options.connect || !has_host_name(options.address)) return;
   hints_ = address_hints::of(self->home_system());

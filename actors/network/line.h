@@ -58,6 +58,9 @@ struct link_options {
   std::function<void(const std::string& failure)> on_attempt = {};
   std::string cluster_name = {};
   std::string own_address = {}, listen_host = {};  // the owner's; empty: it gives no hints
+  // For the link of a further strand: that of the first. It gets what this one cannot send, and
+  // alone writes to the log.
+  peer_actor first_link = {};
 };
 
 class line {
@@ -104,7 +107,7 @@ class line {
   void use(route& by, const greeting& g);
   caf::actor watched() const;
   std::string peer_name() const;
-  bool is_logged() const { return urgent_ && !peer_name().empty(); }
+  bool is_logged() const { return urgent_ && !options_.first_link && !peer_name().empty(); }
   void report(const std::string& why);
   void try_next_way(route& by, const std::string& why);
   void retry(route& by, const std::string& why);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/network/middleman_connection.h"
+#include "actors/network/strand_links.h"
 #include "actors/protocol/messages/patience.h"
 #include "actors/protocol/messages/tell.h"
 #include "actors/runtime/compat/middleman.h"
@@ -216,6 +217,7 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
   using request = typename Exchange::request;
   using reply = typename Exchange::reply;
   const line* over = line_for(m);
+  if (over == nullptr && options_.first_link) return self_->delegate(options_.first_link, m);
   if (over == nullptr) return failure_of(m, raft_errc::unreachable);
   const auto size = size_of(m);
   // Entries leave room for pulses and votes.
@@ -275,6 +277,17 @@ peer_link_actor::behavior_type behavior_of(peer_link* link, exchange_list<Exchan
   return {relayed_by<Exchange>(link)..., std::move(others)...};
 }
 
+// No request waits for such a link. So it connects after those of the earlier strands and gives a
+// handshake time, since those of all strands at once could keep a busy peer from finishing any.
+link_options for_further_strand(link_options o, const peer_actor& first) {
+  const auto strand = static_cast<int64_t>(compat::strand_scope::current());
+  o.first_link = first;
+  o.backoff_min = strand * std::chrono::milliseconds(200);
+  o.backoff_max = std::chrono::seconds(5);
+  o.greeting_timeout = std::chrono::seconds(10);
+  return o;
+}
+
 }  // namespace
 
 peer_link_actor::behavior_type peer_link::behavior() {
@@ -314,7 +327,11 @@ std::function<peer_actor(const server_actor&, node_id, const std::string&)> reso
     o.owner = owner;
     o.peer = id;
     o.address = address;
-    return spawn_peer_link(system, std::move(o), network);
+    if (network.is_middleman() || !runtime::has_several_loops(system))
+      return spawn_peer_link(system, std::move(o), network);
+    return link_for_each_strand(system, [&system, o, network](const peer_actor& first) {
+      return spawn_peer_link(system, first ? for_further_strand(o, first) : o, network);
+    });
   };
 }
 

@@ -8,7 +8,7 @@
 // request that was sent is unknown. A peer that was cut off breaks none for a while, so the link
 // gives up what clients have asked of it as soon as another node leads. A request that the peer's
 // version does not know is not sent. The requests that were sent and not answered are bounded in
-// bytes. Between two hosts, one link serves all groups.
+// bytes. Between two hosts, one link serves all groups of a strand.
 #pragma once
 
 #include <functional>

@@ -1,7 +1,6 @@
 #include "actors/remote.h"
 
 #include <algorithm>
-#include <thread>
 
 #include "actors/network/listener.h"
 #include "actors/network/middleman_certificates.h"
@@ -11,6 +10,7 @@
 #include "actors/runtime/compat/openssl.h"
 #include "actors/runtime/compat/options.h"
 #include "actors/runtime/compat/system.h"
+#include "actors/runtime/strands.h"
 #include "actors/runtime/tuned_scheduler.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
@@ -67,7 +67,7 @@ void tune(caf::actor_system_config& config) {
   // CAF starts at least four threads on any machine. More threads than cores only wake each other,
   // but a user's machine may keep one for itself.
   put(config.content, compat::setting("scheduler.max-threads"),
-      size_t{std::max(2u, std::thread::hardware_concurrency())});
+      std::max<size_t>(2, runtime::threads_of(config)));
 }
 
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,

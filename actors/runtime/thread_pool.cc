@@ -27,14 +27,16 @@ constexpr std::chrono::seconds idle_timeout(10);
 
 }  // namespace
 
-thread_pool::thread_pool(caf::actor_system& system, size_t threads, token_source token)
+thread_pool::thread_pool(caf::actor_system& system, size_t threads, token_source token,
+                         std::string name)
     :
 #if !TROUPE_CAF_1
       context(&system),
 #endif
       home_(system),
       size_(threads),
-      token_(std::move(token)) {
+      token_(std::move(token)),
+      name_(std::move(name)) {
 }
 
 void thread_pool::help(std::shared_ptr<thread_pool> next) {
@@ -92,7 +94,7 @@ bool thread_pool::start_thread(void (thread_pool::*run)()) try {
   const bool system_waits = token != nullptr;
   auto body = [this, run, held = std::move(token), pool = shared_from_this()] { (this->*run)(); };
   if (system_waits)
-    compat::launch_thread(home_, "troupe.pool", std::move(body)).detach();
+    compat::launch_thread(home_, name_.c_str(), std::move(body)).detach();
   else
     std::thread(std::move(body)).detach();
   lacks_thread_ = false;
@@ -176,6 +178,7 @@ bool thread_pool::run(caf::resumable* job, bool flushes_first, std::unique_lock<
 }
 
 void thread_pool::work() {
+  const compat::strand_scope scope(strand_);
   std::optional<wakeups::deferral> deferral;
   if (size_ > 1) deferral.emplace(deferred_);
   std::unique_lock lock(mutex_);

@@ -13,9 +13,11 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <utility>
 
 #include "actors/runtime/compat/mail.h"
+#include "actors/runtime/compat/strand_scope.h"
 #include "actors/runtime/wakeups.h"
 #include "caf/resumable.hpp"
 
@@ -35,7 +37,9 @@ class thread_pool final : public context, public sleeper {
   // Each thread holds one result of this function, so that the system can wait for it.
   using token_source = std::function<std::shared_ptr<void>()>;
 
-  thread_pool(caf::actor_system& system, size_t threads, token_source token);
+  // Its threads have this name, and belong to the current strand.
+  thread_pool(caf::actor_system& system, size_t threads, token_source token,
+              std::string name = "troupe.pool");
 
   // Call it from time to time. If no thread has become free for waiting actors since the last call,
   // it adds threads, so that actors that hang stop no others. These end when they are idle.
@@ -79,6 +83,8 @@ class thread_pool final : public context, public sleeper {
   caf::actor_system& home_;
   const size_t size_;
   const token_source token_;
+  const std::string name_;
+  const size_t strand_ = compat::strand_scope::current();
   wakeups deferred_;
   std::shared_ptr<thread_pool> helped_;  // its mutex is locked after this pool's
   std::mutex mutex_;

@@ -54,93 +54,49 @@ void troupe::runtime::run_quick_actors_in_loop(caf::actor_system_config& config)
   put(config.content, compat::quick_actors_setting, true);
 }
 
+void troupe::runtime::start_event_loops(caf::actor_system& /*system*/) {}
+
 #else
 
 #include <array>
+#include <atomic>
 #include <memory>
 #include <mutex>
+#include <optional>
+#include <span>
 #include <typeinfo>
-#include <vector>
 
-#include "actors/runtime/actor_thread.h"
 #include "actors/runtime/compat/actor.h"
-#include "actors/runtime/loop_broker.h"
+#include "actors/runtime/event_loop.h"
 #include "actors/runtime/message_clock.h"
-#include "actors/runtime/prefetch.h"
-#include "actors/runtime/wakeups.h"
+#include "actors/runtime/strands.h"
 #include "actors/runtime/workers.h"
 #include "caf/io/middleman.hpp"
-#include "caf/io/network/default_multiplexer.hpp"
 
 namespace troupe::runtime {
 namespace {
 
-// The quick actors that have mail. A post from another thread costs two system calls, so all that
-// are ready share one.
-class loop_queue final : public sleeper {
- public:
-  explicit loop_queue(caf::io::network::default_multiplexer& loop) : loop_(loop) {}
-
-  void push(caf::resumable* job) {
-    std::unique_lock lock(mutex_);
-    ready_.emplace_back(job, /*add_ref=*/false);
-    if (posted_) return;
-    lock.unlock();
-    request_wakeup();
-  }
-
-  void wake() override {
-    std::unique_lock lock(mutex_);
-    if (ready_.empty() || std::exchange(posted_, true)) return;
-    lock.unlock();
-    loop_.post([this] { run(); });
-  }
-
- private:
-  // Then the sockets have their turn.
-  static constexpr int max_hops = 8;
-
-  void run() {
-    const wakeups::deferral deferral(deferred_);
-    drop_unused_logger();
-    is_shared_by_actors = true;
-    for (int hop = 0; hop < max_hops; ++hop) {
-      std::unique_lock lock(mutex_);
-      running_.swap(ready_);
-      posted_ = !running_.empty();
-      if (!posted_) return;
-      lock.unlock();
-      for (auto& job : running_) {
-        prefetch(static_cast<const caf::scheduled_actor*>(job.get()));
-        loop_.resume(std::move(job));
-      }
-      running_.clear();
+// Null if the job is no quick actor. The cast compares the names of all base classes, so its offset
+// is cached for the first classes. The cache has no destructor, since a static actor system
+// outlives the main thread's variables.
+const compat::quick_actor* as_quick(const caf::resumable* job) {
+  const auto cast = [job] { return dynamic_cast<const compat::quick_actor*>(job); };
+  const auto* const address = reinterpret_cast<const char*>(job);
+  thread_local std::array<std::pair<const std::type_info*, std::optional<ptrdiff_t>>, 32> known;
+  for (auto& [type, offset] : known) {
+    if (type == nullptr) {
+      type = &typeid(*job);
+      if (const auto* quick = cast()) offset = reinterpret_cast<const char*>(quick) - address;
     }
-    loop_.post([this] { run(); });
-  }
-
-  caf::io::network::default_multiplexer& loop_;
-  wakeups deferred_;
-  std::mutex mutex_;
-  std::vector<caf::intrusive_ptr<caf::resumable>> ready_, running_;
-  bool posted_ = false;
-};
-
-// Cached for the first classes, because the cast compares the names of all base classes. The cache
-// has no destructor, since a static actor system outlives the main thread's variables.
-bool runs_in_loop(caf::resumable* job) {
-  const auto cast = [job] { return dynamic_cast<compat::quick_actor*>(job) != nullptr; };
-  thread_local std::array<std::pair<const std::type_info*, bool>, 32> known;
-  for (auto& entry : known) {
-    if (entry.first == nullptr) entry = {&typeid(*job), cast()};
-    if (entry.first == &typeid(*job)) return entry.second;
+    if (type == &typeid(*job))
+      return offset ? reinterpret_cast<const compat::quick_actor*>(address + *offset) : nullptr;
   }
   return cast();
 }
 
 using workers = caf::scheduler::coordinator<worker_policy>;
 
-// Quick actors run in the event loop, and all others on the workers.
+// Quick actors run in the event loops of their strands, and all others on the workers.
 class scheduler final : public workers {
  public:
   using workers::workers;
@@ -151,32 +107,54 @@ class scheduler final : public workers {
     return new scheduler(system);
   }
 
-  bool has_loop() const { return quick_ != nullptr; }
+  event_loop* loop_of(size_t strand) const {
+    const size_t count = loop_count_;
+    return count == 0 ? nullptr : loops_[strand % count].get();
+  }
+  void start_further_loops() {
+    if (loop_count_ == 0) return;
+    std::call_once(has_further_loops_, [this] {
+      for (const auto strands = strands_of(system()); loop_count_ < strands; ++loop_count_)
+        loops_[loop_count_] =
+            std::make_shared<event_loop>(system(), "troupe.loop" + std::to_string(loop_count_));
+    });
+  }
 
  protected:
-  // Quick actors have exited before the event loop stops (messages/lifetime.h).
+  // CAF would count the cores of the machine, also in a container.
+  void init(caf::actor_system_config& config) override {
+    constexpr size_t min_workers = 4;  // as in CAF
+    workers::init(config);
+    num_workers_ =
+        get_or(config, "scheduler.max-threads", std::max(threads_of(config), min_workers));
+  }
   void start() override {
-    if (system().has_middleman()) {
-      auto* backend = &system().middleman().backend();
-      if (auto* loop = dynamic_cast<caf::io::network::default_multiplexer*>(backend))
-        quick_ = std::make_shared<loop_queue>(*loop);
-    }
+    if (system().has_middleman())
+      if (auto* first = dynamic_cast<event_loop::multiplexer*>(&system().middleman().backend())) {
+        loops_.front() = std::make_shared<event_loop>(*first);
+        loop_count_ = 1;
+      }
     workers::start();
     messages_.start(system());
   }
+  // Quick actors have exited by now (messages/lifetime.h).
   void stop() override {
+    for (const auto& loop : std::span(loops_).first(loop_count_)) loop->stop();
     messages_.stop();
     workers::stop();
   }
   message_clock& clock() noexcept override { return messages_; }
 
   void enqueue(caf::resumable* job) override {
-    if (quick_ && runs_in_loop(job)) return quick_->push(job);
+    const auto* quick = loop_count_ == 0 ? nullptr : as_quick(job);
+    if (quick != nullptr) return loop_of(quick->strand)->push(job);
     workers::enqueue(job);
   }
 
  private:
-  std::shared_ptr<loop_queue> quick_;  // null: all actors run here
+  std::array<std::shared_ptr<event_loop>, max_strands> loops_;
+  std::atomic<size_t> loop_count_ = 0;  // 0: all actors run on the workers
+  std::once_flag has_further_loops_;
   message_clock messages_{workers::clock()};
 };
 
@@ -184,9 +162,13 @@ class scheduler final : public workers {
 
 void run_quick_actors_in_loop(caf::actor_system_config& config) { config.load<scheduler>(); }
 
-bool runs_quick_actors_in_loop(caf::actor_system& system) {
+void start_event_loops(caf::actor_system& system) {
+  if (auto* tuned = dynamic_cast<scheduler*>(&system.scheduler())) tuned->start_further_loops();
+}
+
+event_loop* event_loop_of(caf::actor_system& system, size_t strand) {
   const auto* tuned = dynamic_cast<const scheduler*>(&system.scheduler());
-  return tuned != nullptr && tuned->has_loop();
+  return tuned != nullptr ? tuned->loop_of(strand) : nullptr;
 }
 
 }  // namespace troupe::runtime

@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import os
 import pathlib
 import unittest
 from typing import Any
@@ -10,6 +11,8 @@ from typing import Any
 from testing.process import nodes, programs
 
 SHELVES = 'testing/api/shelves'
+
+os.environ.setdefault('TROUPE_THREADS', '4')  # several strands and HTTP threads, on any machine
 
 
 class Host(programs.Member):

@@ -40,7 +40,8 @@ set(troupe_library_units
     actors/entities/serve.cc
     actors/entities/start_check.cc"
   "actors/entities/handle/change_reader.cc
-    actors/entities/handle/key_router.cc"
+    actors/entities/handle/key_router.cc
+    actors/entities/handle/page_merger.cc"
   "actors/entities/leader/attempt_evaluation.cc
     actors/entities/leader/due_work.cc
     actors/entities/leader/evaluation.cc
@@ -184,6 +185,7 @@ set(troupe_library_units
     actors/network/remote.cc
     actors/network/role_gate.cc
     actors/network/sockets.cc
+    actors/network/strand_links.cc
     actors/network/versions.cc"
   "actors/network/tls/caf_module.cc
     actors/network/tls/certificates.cc
@@ -293,7 +295,8 @@ set(troupe_library_units
     actors/programs/sessions/retry_rules.cc
     actors/programs/sessions/session_table.cc
     actors/programs/sessions/snapshot_section.cc
-    actors/programs/sessions/wave_pacer.cc"
+    actors/programs/sessions/wave_pacer.cc
+    actors/programs/sessions/wave_share.cc"
   "actors/programs/waiting/change_poller.cc
     actors/programs/waiting/change_ring.cc
     actors/programs/waiting/read_watcher.cc
@@ -413,8 +416,12 @@ set(troupe_library_units
     actors/runtime/compat/shared_messages.cc
     actors/runtime/compat/system.cc
     actors/runtime/compat/type_ids.cc"
-  "actors/runtime/message_clock.cc
+  "actors/runtime/contention.cc
+    actors/runtime/event_loop.cc
+    actors/runtime/loop_broker.cc
+    actors/runtime/message_clock.cc
     actors/runtime/prefetch.cc
+    actors/runtime/strands.cc
     actors/runtime/thread_pool.cc
     actors/runtime/tuned_scheduler.cc
     actors/runtime/wakeups.cc
@@ -430,12 +437,15 @@ set(troupe_library_units
     actors/types/schema.cc
     actors/types/value_hash.cc"
   "actors/types/json/from_json.cc
+    actors/types/json/from_query.cc
     actors/types/json/json_breaks.cc
     actors/types/json/json_document.cc
     actors/types/json/json_form.cc
     actors/types/json/json_parser.cc
     actors/types/json/json_schema.cc
+    actors/types/json/json_string.cc
     actors/types/json/json_time.cc
+    actors/types/json/json_value.cc
     actors/types/json/protobuf_json.cc
     actors/types/json/to_json.cc"
   "proto/batch.cc
@@ -480,7 +490,7 @@ set(troupe_library_units
     storage/env/files.cc
     storage/env/home_directory.cc
     storage/env/posix_env.cc
-    storage/env/process_memory.cc
+    storage/env/process_limits.cc
     storage/env/retired_files.cc
     storage/env/text_file.cc"
   "storage/groups/block_ring.cc
@@ -589,9 +599,7 @@ set(troupe_ctl_units
     tools/ctl/common/app_identifiers.cc
     tools/ctl/common/command.cc
     tools/ctl/entities/entity_commands.cc
-    tools/ctl/entities/export_entities.cc
     tools/ctl/entities/fail_calls.cc
-    tools/ctl/entities/import_entities.cc
     tools/ctl/entities/shard_set.cc
     tools/ctl/groups/each_group.cc
     tools/ctl/groups/group_commands.cc
@@ -617,6 +625,8 @@ set(troupe_ctl_units
   "tools/ctl/common/changes.cc
     tools/ctl/common/remote_node.cc"
   "tools/ctl/common/member_words.cc"
+  "tools/ctl/entities/import_entities.cc
+    tools/ctl/entities/export_entities.cc"
   "tools/ctl/offline/recovery.cc"
   "tools/ctl/report/cluster_history.cc
     tools/ctl/report/cluster_text.cc
@@ -692,6 +702,7 @@ set(troupe_headers
   "actors/entities/handle/change_reader.h"
   "actors/entities/handle/changes.h"
   "actors/entities/handle/key_router.h"
+  "actors/entities/handle/page_merger.h"
   "actors/entities/handle_description.h"
   "actors/entities/hosted_shard.h"
   "actors/entities/leader/attempt_evaluation.h"
@@ -881,6 +892,7 @@ set(troupe_headers
   "actors/network/refusals.h"
   "actors/network/role_gate.h"
   "actors/network/sockets.h"
+  "actors/network/strand_links.h"
   "actors/network/tls/caf_module.h"
   "actors/network/tls/certificates.h"
   "actors/network/tls/credentials.h"
@@ -1008,6 +1020,7 @@ set(troupe_headers
   "actors/programs/sessions/session_table.h"
   "actors/programs/sessions/snapshot_section.h"
   "actors/programs/sessions/wave_pacer.h"
+  "actors/programs/sessions/wave_share.h"
   "actors/programs/snapshot_layout.h"
   "actors/programs/struct_check.h"
   "actors/programs/typed_front.h"
@@ -1224,14 +1237,18 @@ set(troupe_headers
   "actors/runtime/compat/shared_messages.h"
   "actors/runtime/compat/signatures.h"
   "actors/runtime/compat/spawn_without_arguments.h"
+  "actors/runtime/compat/strand_scope.h"
   "actors/runtime/compat/system.h"
   "actors/runtime/compat/thread.h"
   "actors/runtime/compat/type_ids.h"
   "actors/runtime/compat/version.h"
   "actors/runtime/compat/virtual_system.h"
+  "actors/runtime/contention.h"
+  "actors/runtime/event_loop.h"
   "actors/runtime/loop_broker.h"
   "actors/runtime/message_clock.h"
   "actors/runtime/prefetch.h"
+  "actors/runtime/strands.h"
   "actors/runtime/thread_pool.h"
   "actors/runtime/tuned_scheduler.h"
   "actors/runtime/wakeups.h"
@@ -1262,6 +1279,7 @@ set(troupe_headers
   "actors/types/json/json_document.h"
   "actors/types/json/json_form.h"
   "actors/types/json/json_parser.h"
+  "actors/types/json/json_value.h"
   "actors/types/json/protobuf_json.h"
   "actors/types/missing_inspect.h"
   "actors/types/mistakes.h"
@@ -1328,7 +1346,7 @@ set(troupe_headers
   "storage/env/memory_sector.h"
   "storage/env/name_tree.h"
   "storage/env/posix_env.h"
-  "storage/env/process_memory.h"
+  "storage/env/process_limits.h"
   "storage/env/retired_files.h"
   "storage/env/survival.h"
   "storage/env/text_file.h"

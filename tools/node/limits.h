@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/raft.h"
-#include "storage/env/process_memory.h"
+#include "storage/env/process_limits.h"
 #include "tools/node/kv/engine/quotas.h"
 
 namespace troupe::tools {

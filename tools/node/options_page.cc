@@ -13,7 +13,7 @@ constexpr char introduction[] = R"(# Options
 <!-- Generated: tools/bazel run //tools/node:options_page >tools/docs/reference/options.md -->
 
 The Redis node takes its flags from [the command line, the environment or a file](../redis/configuration.md). A program that embeds Troupe takes
-the same options from [CAF's command line and file](operating.md#options), as `--troupe.NAME`, or sets them in a `member_options`.
+the same options from [CAF's command line and file](operating.md#options), as `--troupe.NAME`, or sets them, apart from `threads`, in a `member_options`.
 )";
 
 std::string code(const std::string& text) { return text.empty() ? "" : "`" + text + "`"; }

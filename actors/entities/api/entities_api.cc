@@ -116,12 +116,11 @@ absl::Status add_collection(const shard_program& program, const public_collectio
 
 absl::Status add_entities_to_api(const shard_program& program, const group_host& host,
                                  const front::options& shards, api_port& to) {
-  const auto find =
-      [front = encoded_front(program.description(), shards),
-       count = program.shard_count()](const std::string& key) -> absl::StatusOr<api_target> {
+  const auto find = [fronts = encoded_front::of_shards(program.description(), shards)](
+                        const std::string& key) -> absl::StatusOr<api_target> {
     if (const auto why = check_key(key))
       return absl::InvalidArgumentError(compat::to_plain(why).text);
-    return api_target{front, shard_of(key, count), prefix_of_request(key)};
+    return api_target{fronts[shard_of(key, fronts.size())], prefix_of_request(key)};
   };
   TROUPE_TRY(add_public_messages(
       program.description(),

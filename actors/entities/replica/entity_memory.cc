@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/runtime/compat/system.h"
-#include "storage/env/process_memory.h"
+#include "storage/env/process_limits.h"
 
 namespace troupe::entity_detail {
 namespace {

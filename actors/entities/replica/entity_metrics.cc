@@ -38,12 +38,24 @@ entity_metrics::entity_metrics(const shard_program& program) {
   }
 }
 
-void entity_metrics::timings::add(duration time, bool is_error) {
+void entity_metrics::timings_by_strand::add(duration time, bool is_error) {
   const uint64_t ns = std::max(time, duration()).count();
-  const std::lock_guard lock(mutex);
-  times.add(ns);
-  if (is_error) ++errors;
-  if (ns > longest_ns) longest_ns = ns;
+  auto& own = strands.at(runtime::strand_scope::current());
+  const std::lock_guard lock(own.mutex);
+  own.times.add(ns);
+  if (is_error) ++own.errors;
+  own.longest_ns = std::max(own.longest_ns, ns);
+}
+
+std::unique_ptr<entity_metrics::timings> entity_metrics::timings_by_strand::sum() const {
+  auto all = std::make_unique<timings>();
+  for (const auto& strand : strands) {
+    const std::lock_guard lock(strand.mutex);
+    all->times.add_all(strand.times);
+    all->errors += strand.errors;
+    all->longest_ns = std::max(all->longest_ns, strand.longest_ns);
+  }
+  return all;
 }
 
 void entity_metrics::count_handler(type_hash message, type_hash entity, duration time,
@@ -89,17 +101,18 @@ void entity_metrics::add_to(exposition& to) const {
   to.histogram("troupe_entity_request_seconds",
                "Latency of the requests through this host's handles and API port.");
   for (const auto& [id, m] : messages_)
-    if (m.is_request) to.add_seconds(m.requests.times, {{"type", m.type}, {"message", m.name}});
+    if (m.is_request)
+      to.add_seconds(m.requests.sum()->times, {{"type", m.type}, {"message", m.name}});
   to.counter("troupe_entity_request_errors_total", "Those of them that got an error.");
   for (const auto& [id, m] : messages_)
-    if (m.is_request) to.add(m.requests.errors.load(), {{"type", m.type}, {"message", m.name}});
+    if (m.is_request) to.add(m.requests.sum()->errors, {{"type", m.type}, {"message", m.name}});
   to.histogram("troupe_entity_handler_seconds",
                "Run times of the handlers, and of the attempts of tasks, on this host.");
   for (const auto& [id, m] : messages_)
-    to.add_seconds(m.handler.times, {{"type", m.type}, {"message", m.name}});
+    to.add_seconds(m.handler.sum()->times, {{"type", m.type}, {"message", m.name}});
   to.counter("troupe_entity_handler_errors_total", "Those runs that have failed.");
   for (const auto& [id, m] : messages_)
-    to.add(m.handler.errors.load(), {{"type", m.type}, {"message", m.name}});
+    to.add(m.handler.sum()->errors, {{"type", m.type}, {"message", m.name}});
 }
 
 std::string entity_metrics::timings::json() const {
@@ -110,9 +123,9 @@ std::string entity_metrics::timings::json() const {
     below += counts[i];
     if (100 * below >= 99 * count) p99 = std::min(p99, bounds[i]);
   }
-  return absl::StrCat(R"({"count":)", count, R"(,"errors":)", errors.load(), R"(,"mean_ns":)",
+  return absl::StrCat(R"({"count":)", count, R"(,"errors":)", errors, R"(,"mean_ns":)",
                       sum / std::max<uint64_t>(count, 1), R"(,"p99_ns":)", p99, R"(,"longest_ns":)",
-                      longest_ns.load(), "}");
+                      longest_ns, "}");
 }
 
 std::string entity_metrics::of_type::json() const {
@@ -129,8 +142,8 @@ std::string entity_metrics::json() const {
   for (const auto& [id, t] : types_) types.insert(t.json());
   for (const auto& [id, m] : messages_)
     messages.insert(absl::StrCat(R"({"type":)", json_of_text(m.type), R"(,"message":)",
-                                 json_of_text(m.name), R"(,"requests":)", m.requests.json(),
-                                 R"(,"handler":)", m.handler.json(), "}"));
+                                 json_of_text(m.name), R"(,"requests":)", m.requests.sum()->json(),
+                                 R"(,"handler":)", m.handler.sum()->json(), "}"));
   const auto now = std::chrono::steady_clock::now().time_since_epoch();
   return absl::StrCat(R"({"at_ms":)", now / std::chrono::milliseconds(1), R"(,"types":[)",
                       absl::StrJoin(types, ","), R"(],"messages":[)", absl::StrJoin(messages, ","),

@@ -4,12 +4,14 @@
 
 #include <atomic>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <string>
 
 #include "actors/entities/program/shard_program.h"
 #include "actors/prometheus/exposition.h"
 #include "actors/protocol/board/measurements.h"
+#include "actors/runtime/strands.h"
 
 namespace troupe::entity_detail {
 
@@ -35,17 +37,23 @@ class entity_metrics {
 
  private:
   struct timings {
-    void add(duration time, bool is_error);
     std::string json() const;
 
-    std::mutex mutex;  // among the writers
+    mutable std::mutex mutex;
     histogram times{time_bounds};
-    std::atomic<uint64_t> errors = 0, longest_ns = 0;
+    uint64_t errors = 0, longest_ns = 0;
+  };
+  // Each strand counts by itself, since all requests would else share one lock.
+  struct timings_by_strand {
+    void add(duration time, bool is_error);
+    std::unique_ptr<timings> sum() const;
+
+    std::array<timings, runtime::max_strands> strands;
   };
   struct of_message {
     std::string type, name;
     bool is_request = false;
-    timings handler, requests;
+    timings_by_strand handler, requests;
   };
   struct of_type {
     std::string name;

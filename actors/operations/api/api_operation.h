@@ -26,7 +26,8 @@ struct api_request {
 };
 
 struct api_call {
-  std::function<void()> send = nullptr;  // runs when the port has taken all requests that are ready
+  // It runs when its thread has taken all requests that are ready.
+  std::move_only_function<void()> send = nullptr;
   http::handler::pending pending = {};
 };
 
@@ -48,7 +49,7 @@ struct api_operation {
   bool has_tags = false;    // its answers have an ETag, and a caller can wait for the next one
   bool awaits_run = false;  // it answers 202 while a workflow is open
   bool is_feed = false;     // a caller can wait for its next page
-  // It runs in the port's thread, as does what it returns, and must not block.
+  // It runs in any thread of the port, as does what it returns, and must not block.
   std::function<api_call(const api_request& request, http::responder respond)> call;
 };
 

@@ -18,6 +18,8 @@
 #include "actors/operations/api/openapi.h"
 #include "actors/operations/service/stop_signals.h"
 #include "actors/protocol/messages/patience.h"
+#include "actors/runtime/strands.h"
+#include "actors/runtime/wakeups.h"
 #include "proto/trace.h"
 #include "storage/engine_check.h"
 #include "storage/identity.h"
@@ -27,6 +29,9 @@ namespace troupe {
 namespace {
 
 constexpr char document_path[] = "/openapi.json";
+
+// At most one for each connection. A thread serves only one port.
+thread_local std::vector<std::move_only_function<void()>> unsent_of_thread;
 
 absl::Status wrong_api_option(const char* name, const auto&... why) {
   return absl::InvalidArgumentError(absl::StrCat(name, ": ", why...));
@@ -129,7 +134,7 @@ absl::StatusOr<std::shared_ptr<api_port>> api_port::open(caf::actor_system& syst
   if (options.api.address.empty()) return nullptr;
   auto port = std::make_shared<api_port>();
   TROUPE_TRY(port->read_credentials(system, options));
-  TROUPE_TRY(port->listen(options));
+  TROUPE_TRY(port->listen(options, runtime::threads_of(system.config())));
   return port;
 }
 
@@ -168,7 +173,7 @@ status_page_options api_port::with_readiness(const std::shared_ptr<api_port>& po
   return pages;
 }
 
-absl::Status api_port::listen(const member_options& options) {
+absl::Status api_port::listen(const member_options& options, size_t threads) {
   constexpr std::chrono::seconds timeout(10);
   // Above the minute of common load balancers, so that those close an idle connection first.
   constexpr std::chrono::seconds idle_timeout(75);
@@ -189,6 +194,7 @@ absl::Status api_port::listen(const member_options& options) {
   if (!certificate_ && !std::ranges::all_of(*sockets, is_on_loopback))
     TROUPE_EVENT(warn) << "without api-tls-cert, the API's tokens travel unencrypted";
   http::listener_options limits{.max_connections = o.max_connections,
+                                .threads = threads,
                                 .max_body_bytes = 1 << 20,
                                 .timeout = timeout,
                                 .handler_timeout = bounded(options.request_timeout) + timeout,
@@ -236,7 +242,7 @@ void api_port::set_held(bool is_held) {
   has_started_.notify_all();
 }
 
-// It blocks the listener's thread, which before the start could only refuse the other requests.
+// It blocks a thread of the listener, which before the start could only refuse the other requests.
 bool api_port::await_start() {
   const auto has_started = [this] { return serves_ && !is_held_; };
   if (has_started()) return true;
@@ -286,7 +292,7 @@ http::reply api_port::refusal_of_token() const {
 
 http::handler::pending api_port::handle(http::request whole, http::responder respond) {
   auto [send, waiting] = route(whole, std::move(respond));
-  if (send) unsent_.push_back(std::move(send));
+  if (send) unsent_of_thread.push_back(std::move(send));
   return std::move(waiting);
 }
 
@@ -340,7 +346,9 @@ api_call api_port::route(const http::request& r, http::responder respond) {
 
 // Requests that left one by one would make many small batches, each with its own syncs.
 void api_port::before_sleep() {
-  for (const auto& send : std::exchange(unsent_, {})) send();
+  runtime::wakeups deferred;
+  const runtime::wakeups::deferral deferral(deferred);
+  for (auto& send : std::exchange(unsent_of_thread, {})) send();
 }
 
 // A load balancer moves only new connections, so clients must open one before the port closes.

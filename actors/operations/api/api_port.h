@@ -45,7 +45,7 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
  private:
   absl::Status read_credentials(caf::actor_system& system, const member_options& options);
   std::string fault_of_credentials() const;
-  absl::Status listen(const member_options& options);
+  absl::Status listen(const member_options& options, size_t threads);
 
   bool await_start();
   std::optional<http::reply> check(const http::request& head) override;
@@ -72,7 +72,6 @@ class api_port final : http::handler, public std::enable_shared_from_this<api_po
   std::string own_name_;
   std::shared_ptr<token_file> tokens_;            // may be null
   std::shared_ptr<api_certificate> certificate_;  // may be null
-  std::vector<std::function<void()>> unsent_;     // at most one for each connection
   std::unique_ptr<http::listener> listener_;
 };
 

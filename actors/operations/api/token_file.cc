@@ -5,12 +5,14 @@
 #include <thread>
 #include <utility>
 
+#include <openssl/evp.h>
 #include <openssl/sha.h>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "proto/check.h"
 #include "proto/trace.h"
 #include "storage/env/text_file.h"
 #include "storage/try.h"
@@ -20,7 +22,10 @@ namespace {
 
 std::string hash_of_token(absl::string_view token) {
   std::array<unsigned char, SHA256_DIGEST_LENGTH> hash{};
-  ::SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(), hash.data());
+  // SHA256() would look for the algorithm at each call, under a lock.
+  static const auto* const sha256 = ::EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  TROUPE_CHECK(::EVP_Digest(token.data(), token.size(), hash.data(), nullptr, sha256, nullptr) == 1,
+               "OpenSSL has SHA-256");
   return {hash.begin(), hash.end()};
 }
 
@@ -68,8 +73,12 @@ void token_file::refresh() {
   const bool is_usable = found.ok() && has_been_valid_;
   auto hashes = is_usable ? std::move(found->hashes) : std::set<std::string>();
   const std::lock_guard lock(mutex_);
-  if (hashes != hashes_) TROUPE_EVENT(info) << "tokens of the API port: " << hashes.size();
-  hashes_ = std::move(hashes);
+  if (hashes != hashes_) {
+    static std::atomic<uint64_t> versions = 0;
+    TROUPE_EVENT(info) << "tokens of the API port: " << hashes.size();
+    hashes_ = std::move(hashes);
+    version_ = ++versions;
+  }
   fault_ = is_usable ? "" : std::string(error.message());
 }
 
@@ -87,8 +96,13 @@ bool token_file::accepts(const std::string& authorization) const {
   constexpr absl::string_view scheme = "Bearer ";
   if (!absl::StartsWithIgnoreCase(authorization, scheme)) return false;
   const auto hash = hash_of_token(absl::StripAsciiWhitespace(authorization.substr(scheme.size())));
-  const std::lock_guard lock(mutex_);
-  return hashes_.contains(hash);
+  // Each thread has a copy, so that requests share no lock.
+  thread_local std::pair<uint64_t, std::set<std::string>> copy;
+  if (copy.first != version_) {
+    const std::lock_guard lock(mutex_);
+    copy = {version_, hashes_};
+  }
+  return copy.second.contains(hash);
 }
 
 }  // namespace troupe

@@ -1,6 +1,7 @@
 // The bearer tokens of the API port: one on each line of a file. Thread safe.
 #pragma once
 
+#include <atomic>
 #include <mutex>
 #include <set>
 #include <string>
@@ -28,7 +29,8 @@ class token_file {
   absl::Status last_error_;
   mutable std::mutex mutex_;
   std::string fault_ = "it has not been read";
-  std::set<std::string> hashes_;  // the time of a search among these tells nothing of a token
+  std::set<std::string> hashes_;       // the time of a search among these tells nothing of a token
+  std::atomic<uint64_t> version_ = 0;  // of `hashes_`; unique in the process
 };
 
 }  // namespace troupe

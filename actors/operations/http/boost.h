@@ -21,6 +21,8 @@ using namespace ::boost;
 #define boost_asio_detail_posix_thread_function troupe_boost_thread_function
 #define boost_asio_prefer_fn troupe_boost_prefer_fn
 #define boost troupe_boost
+#include <boost/asio/dispatch.hpp>
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>

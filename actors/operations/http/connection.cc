@@ -44,16 +44,31 @@ void reply_inbox::set_loop(asio::io_context* loop) {
   loop_ = loop;
 }
 
+// One change may bring a large event to many streams. Beyond their share, they end.
+void responder::operator()(reply made) const {
+  if (made.what == reply::part::event && !inbox_->admits_event(made.content.body.size()))
+    made = {{503}};
+  responder(*this).later([made = std::move(made)]() mutable { return std::move(made); });
+}
+
+void responder::later(std::move_only_function<reply()> make) && {
+  inbox_->add({std::move(to_), request_, std::move(make)});
+}
+
 void reply_inbox::add(addressed_reply r) {
   std::unique_lock lock(mutex_);
   if (loop_ == nullptr) return;
-  // One change may bring a large event to many streams. Beyond their share, they end.
-  if (r.made.what == reply::part::event && event_bytes_ > max_stream_bytes) r.made = {{503}};
-  if (r.made.what == reply::part::event) event_bytes_ += r.made.content.body.size();
   replies_.push_back(std::move(r));
   if (is_posted_) return;
   lock.unlock();
   request_wakeup();
+}
+
+bool reply_inbox::admits_event(size_t bytes) {
+  const std::lock_guard lock(mutex_);
+  if (event_bytes_ > max_stream_bytes / threads_) return false;
+  event_bytes_ += bytes;
+  return true;
 }
 
 void reply_inbox::wake() {
@@ -68,19 +83,18 @@ void reply_inbox::deliver_all() {
   event_bytes_ = 0;
   auto taken = std::exchange(replies_, {});
   lock.unlock();
-  for (auto& [to, request, made] : taken)
-    if (const auto open = to.lock()) open->on_reply(request, std::move(made));
+  for (auto& [to, request, make] : taken)
+    if (const auto open = to.lock()) open->on_reply(request, make());
 }
 
 connection::connection(tcp_socket socket, connection_set& all)
     : all_(all),
       socket_(std::move(socket)),
-      tls_(all.options.accept_tls ? all.options.accept_tls() : nullptr),
+      tls_(all.port.options.accept_tls ? all.port.options.accept_tls() : nullptr),
       timer_(socket_.get_executor()) {}
 
 void connection::start() {
-  ++all_.open;
-  enter(phase::idle, all_.options.timeout);
+  enter(phase::idle, port_.options.timeout);
   watch_deadline();
   read();
 }
@@ -101,12 +115,14 @@ void connection::enter(phase next, duration timeout, const void* wait_queue) {
   deadline_ = std::chrono::steady_clock::now() + timeout;
   if (next == phase::responding) return;  // it keeps its place, if it has one
   if (queue_ != nullptr) queue_->erase(place_);
+  if (queue_ == &all_.held) --port_.held;
   const bool is_evictable = next == phase::handling ? wait_queue != nullptr : next != phase::closed;
   if (next == phase::holding || next == phase::streaming)
     queue_ = &all_.held;
   else
     queue_ = is_evictable ? &all_.evictable[wait_queue] : nullptr;
   if (queue_ != nullptr) place_ = queue_->insert(queue_->end(), this);
+  if (queue_ == &all_.held) ++port_.held;
 }
 
 // No new deadline is nearer than options.timeout, so a request need not set the timer again.
@@ -114,7 +130,7 @@ void connection::watch_deadline() {
   const auto now = std::chrono::steady_clock::now();
   if (phase_ != phase::closed && now >= deadline_) on_deadline();
   if (phase_ == phase::closed) return;
-  timer_.expires_at(std::min(deadline_, now + all_.options.timeout));
+  timer_.expires_at(std::min(deadline_, now + port_.options.timeout));
   timer_.async_wait([self = shared_from_this()](const error_code&) { self->watch_deadline(); });
 }
 
@@ -126,12 +142,12 @@ void connection::on_deadline() {
   close();
 }
 
+// The number of connections bounds the small amounts.
 void connection::count_bytes() {
-  const size_t bytes = phase_ == phase::closed
-                           ? 0
-                           : output_.size() + (parser_ ? parser_->get().body().size() : 0) +
-                                 (unsent_ ? unsent_->content.body.size() : 0);
-  all_.buffered_bytes += bytes - std::exchange(counted_bytes_, bytes);
+  size_t bytes = output_.size() + (parser_ ? parser_->get().body().size() : 0) +
+                 (unsent_ ? unsent_->content.body.size() : 0);
+  if (phase_ == phase::closed || bytes <= piece_.size()) bytes = 0;
+  if (bytes != counted_bytes_) port_.buffered_bytes += bytes - std::exchange(counted_bytes_, bytes);
 }
 
 void connection::close() {
@@ -147,7 +163,7 @@ void connection::close() {
 void connection::close_with(int status, const std::string& why) {
   if (phase_ < phase::responding && output_.empty()) {
     stays_open_ = false;
-    add_response(all_.to.refusal(status, why));
+    add_response(port_.to.refusal(status, why));
     ::send(socket_.native_handle(), output_.data(), output_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
   close();
@@ -175,7 +191,7 @@ void connection::on_read(std::string_view bytes) {
   if (!tls_) {
     input_.insert(input_.end(), bytes.begin(), bytes.end());
   } else if (!tls_->receive(bytes, input_, output_).ok()) {
-    enter(phase::responding, all_.options.timeout);  // with the alert
+    enter(phase::responding, port_.options.timeout);  // with the alert
     return flush();
   }
   parse();
@@ -186,9 +202,9 @@ void connection::parse() {
     input_.erase(input_.begin(), std::ranges::find_if(input_, is_text));
     if (input_.empty()) return flush();
     parser_.emplace().header_limit(listener_options::max_head_bytes);
-    parser_->body_limit(all_.options.max_body_bytes);
+    parser_->body_limit(port_.options.max_body_bytes);
     head_bytes_ = 0;
-    enter(phase::receiving, all_.options.timeout);
+    enter(phase::receiving, port_.options.timeout);
   }
   for (error_code error; !error && !input_.empty();) {
     const bool is_in_head = !parser_->is_header_done();
@@ -203,8 +219,8 @@ void connection::parse() {
     if (is_in_head && parser_->is_header_done())
       if (const auto refusal = on_head()) return respond(*refusal);
     count_bytes();
-    if (all_.is_full())
-      return respond(all_.to.refusal(503, "too many bytes of other requests are under way"));
+    if (port_.is_full())
+      return respond(port_.to.refusal(503, "too many bytes of other requests are under way"));
     if (parser_->is_done()) return dispatch();
   }
   flush();
@@ -219,15 +235,15 @@ std::optional<reply> connection::on_head() {
   }
   wants_only_head_ = request_.method == "HEAD";
   if (!set_target(std::string(head.target()), request_))
-    return all_.to.refusal(400, "the request names several hosts");
+    return port_.to.refusal(400, "the request names several hosts");
   // A proxy could find the end of such a body elsewhere.
   if (request_.headers.contains("transfer-encoding") &&
       !absl::EqualsIgnoreCase(request_.header("transfer-encoding"), "chunked"))
-    return all_.to.refusal(400, "the only Transfer-Encoding is chunked");
-  if (auto refusal = all_.to.check(request_)) return refusal;
+    return port_.to.refusal(400, "the only Transfer-Encoding is chunked");
+  if (auto refusal = port_.to.check(request_)) return refusal;
   const bool is_http_1_0 = head.version() == 10;
   if (is_http_1_0 && request_.method == "POST" && !request_.headers.contains("content-length"))
-    return all_.to.refusal(411, "in HTTP/1.0, a POST needs a Content-Length");
+    return port_.to.refusal(411, "in HTTP/1.0, a POST needs a Content-Length");
   if (!is_http_1_0 && absl::EqualsIgnoreCase(request_.header("expect"), "100-continue"))
     add_output("HTTP/1.1 100 Continue\r\n\r\n");
   return std::nullopt;
@@ -235,25 +251,22 @@ std::optional<reply> connection::on_head() {
 
 reply connection::refusal_for(const error_code& error) const {
   if (error == beast::error::body_limit)
-    return all_.to.refusal(
-        413, absl::StrCat("a body has at most ", all_.options.max_body_bytes, " bytes"));
+    return port_.to.refusal(
+        413, absl::StrCat("a body has at most ", port_.options.max_body_bytes, " bytes"));
   if (error == beast::error::header_limit)
-    return all_.to.refusal(
+    return port_.to.refusal(
         431, absl::StrCat("the headers have at most ", listener_options::max_head_bytes, " bytes"));
-  return all_.to.refusal(400, "the request is no valid HTTP/1: " + error.message());
+  return port_.to.refusal(400, "the request is no valid HTTP/1: " + error.message());
 }
 
 void connection::dispatch() {
-  stays_open_ = parser_->keep_alive() && all_.options.idle_timeout > duration();
+  stays_open_ = parser_->keep_alive() && port_.options.idle_timeout > duration();
   request_.body = std::move(parser_->get().body());
   parser_.reset();  // the body counts until the response
-  auto post_reply = [inbox = all_.inbox, self = weak_from_this(),
-                     number = ++request_number_](reply made) {
-    inbox->add({self, number, std::move(made)});
-  };
-  auto pending = all_.to.handle(std::exchange(request_, {}), std::move(post_reply));
+  auto pending = port_.to.handle(std::exchange(request_, {}),
+                                 {all_.inbox, weak_from_this(), ++request_number_});
   job_ = std::move(pending.job);
-  enter(phase::handling, all_.options.handler_timeout, pending.wait_queue);
+  enter(phase::handling, port_.options.handler_timeout, pending.wait_queue);
   const bool has_next_request = std::ranges::any_of(input_, is_text);
   if (pending.hold > duration() && !all_.is_draining && !has_next_request) hold(pending.hold);
 }
@@ -261,7 +274,7 @@ void connection::dispatch() {
 // A socket becomes readable when its client closes it, or sends a request that would have to wait.
 void connection::hold(duration timeout) {
   enter(phase::holding, timeout);
-  if (timeout < all_.options.timeout) timer_.cancel();  // watch_deadline() sets it again
+  if (timeout < port_.options.timeout) timer_.cancel();  // watch_deadline() sets it again
   socket_.async_wait(tcp_socket::wait_read,
                      [self = shared_from_this(), number = request_number_](const error_code&) {
                        if (self->request_number_ == number) self->release();
@@ -271,11 +284,11 @@ void connection::hold(duration timeout) {
 void connection::release() {
   if (phase_ == phase::holding) {
     if (unsent_) return respond(std::exchange(unsent_, {}).value());
-    enter(phase::handling, all_.options.handler_timeout);
+    enter(phase::handling, port_.options.handler_timeout);
   } else if (phase_ == phase::streaming) {
     if (!output_.empty()) return close();
     job_ = nullptr;
-    enter(phase::responding, all_.options.timeout);
+    enter(phase::responding, port_.options.timeout);
     if (tls_) tls_->close(output_);
     flush();
   }
@@ -288,7 +301,7 @@ void connection::on_reply(uint64_t request, reply r) {
   if (phase_ == phase::handling) return respond(r);
   if (r.what == reply::part::whole) return phase_ == phase::holding ? respond(r) : release();
   const bool is_event = r.what == reply::part::event;
-  if (is_event && r.content.body.size() > piece_.size() && all_.buffered_bytes > max_stream_bytes)
+  if (is_event && r.content.body.size() > piece_.size() && port_.buffered_bytes > max_stream_bytes)
     return close();
   if (is_event && (phase_ == phase::holding || output_.empty())) return send_event(r);
   unsent_ = std::move(r);
@@ -299,7 +312,7 @@ void connection::send_event(const reply& r) {
   constexpr std::chrono::seconds keepalive_interval(15);
   const bool is_first = phase_ == phase::holding;
   stays_open_ = false;
-  enter(phase::streaming, std::max<duration>(keepalive_interval, all_.options.timeout));
+  enter(phase::streaming, std::max<duration>(keepalive_interval, port_.options.timeout));
   if (is_first)
     add_response(r);
   else
@@ -329,12 +342,12 @@ void connection::add_response(const reply& r) {
 
 // The request may have had its effect, so a response that has no room cannot become a refusal.
 void connection::respond(const reply& r) {
-  if (r.content.body.size() > piece_.size() && all_.is_full()) return close();
-  if (all_.is_draining || all_.to.is_stopping()) stays_open_ = false;
+  if (r.content.body.size() > piece_.size() && port_.is_full()) return close();
+  if (all_.is_draining || port_.to.is_stopping()) stays_open_ = false;
   parser_.reset();
   job_ = nullptr;
   unsent_.reset();
-  enter(phase::responding, all_.options.timeout);
+  enter(phase::responding, port_.options.timeout);
   add_response(r);
   flush();
 }
@@ -358,12 +371,12 @@ void connection::on_flushed() {
   }
   if (phase_ != phase::responding) return read();
   if (std::exchange(stays_open_, false)) {
-    enter(phase::idle, all_.options.idle_timeout);
+    enter(phase::idle, port_.options.idle_timeout);
     if (all_.is_draining) close_soon_if_idle();
     return parse();
   }
   ::shutdown(socket_.native_handle(), SHUT_WR);
-  enter(phase::closing, all_.options.timeout);
+  enter(phase::closing, port_.options.timeout);
   read();
 }
 

@@ -15,26 +15,30 @@
 
 namespace troupe::http {
 
-class connection;
-
-// Where other threads leave their replies for the event loop, for as long as that exists. Replies
+// Where other threads leave their replies for an event loop, for as long as that exists. Replies
 // that are made together share one wake-up.
 class reply_inbox final : public runtime::sleeper {
  public:
   struct addressed_reply {
     std::weak_ptr<connection> to;
     uint64_t request = 0;  // its number there
-    reply made;
+    std::move_only_function<reply()> make;
   };
+
+  // Those of all threads of a listener share the room for events.
+  explicit reply_inbox(size_t threads) : threads_(threads) {}
 
   // Null: further replies are dropped.
   void set_loop(asio::io_context* loop);
   void add(addressed_reply r);
+  // Whether there is room for one more event until the loop takes them.
+  bool admits_event(size_t bytes);
   void wake() override;
 
  private:
   void deliver_all();
 
+  const size_t threads_;
   std::mutex mutex_;
   asio::io_context* loop_ = nullptr;
   std::vector<addressed_reply> replies_;
@@ -42,19 +46,25 @@ class reply_inbox final : public runtime::sleeper {
   bool is_posted_ = false;
 };
 
-// What the connections of a listener share.
-struct connection_set {
+// What all connections of a listener share. A small request that is not held changes none of it.
+struct port_state {
   bool is_full() const { return buffered_bytes > listener_options::max_buffered_bytes; }
 
   const listener_options options;
   handler& to;
-  const std::shared_ptr<reply_inbox> inbox = std::make_shared<reply_inbox>();
+  std::atomic<size_t> buffered_bytes = 0, held = 0;
+};
+
+// The connections of one thread.
+struct connection_set {
+  port_state& port;
+  const std::shared_ptr<reply_inbox> inbox;
   // Those that may be closed to make room, oldest first, by their wait queue. Those that wait for
   // their client are under null.
   std::map<const void*, std::list<connection*>> evictable = {};
   std::list<connection*> held = {};
-  size_t buffered_bytes = 0, open = 0;
-  // Other threads read these two.
+  // Other threads use these three.
+  std::atomic<size_t> open = 0;    // with those on their way to this thread
   std::atomic<size_t> in_use = 0;  // those that have a request, or may get one
   std::atomic<bool> is_draining = false;
 };
@@ -110,6 +120,7 @@ class connection : public std::enable_shared_from_this<connection> {
   void on_flushed();
 
   connection_set& all_;
+  port_state& port_ = all_.port;
   tcp_socket socket_;
   const std::unique_ptr<tls_session> tls_;
   phase phase_ = phase::closed;

@@ -1,5 +1,5 @@
-// An HTTP/1 port. One thread reads and writes all its connections and waits for none, so a slow
-// client delays no other.
+// An HTTP/1 port. Each of its threads reads and writes its share of the connections and waits for
+// none, so a slow client delays no other.
 #pragma once
 
 #include <functional>
@@ -28,10 +28,26 @@ struct reply {
   part what = part::whole;
 };
 
-// Call it from any thread. It may outlive its request and the listener, and then does nothing.
-using responder = std::function<void(reply)>;
+class connection;
+class reply_inbox;
 
-// Its functions run in the listener's thread, and must not block.
+// Call it from any thread. It may outlive its request and the listener, and then does nothing.
+class responder {
+ public:
+  responder(std::shared_ptr<reply_inbox> inbox, std::weak_ptr<connection> to, uint64_t request)
+      : inbox_(std::move(inbox)), to_(std::move(to)), request_(request) {}
+
+  void operator()(reply made) const;
+  // Has the connection's thread make the reply, which spares that of the caller.
+  void later(std::move_only_function<reply()> make) &&;
+
+ private:
+  std::shared_ptr<reply_inbox> inbox_;
+  std::weak_ptr<connection> to_;
+  uint64_t request_;  // its number there
+};
+
+// Its functions run in all threads of the listener at once, and must not block.
 class handler {
  public:
   struct pending {
@@ -49,7 +65,7 @@ class handler {
   virtual pending handle(request whole, responder respond) = 0;
   // For a request that the listener refuses itself.
   virtual reply refusal(int status, const std::string& why) const = 0;
-  // The listener has taken all requests that were ready, or has been busy for 100 ms.
+  // This thread has taken all requests that were ready, or has been busy for 100 ms.
   virtual void before_sleep() {}
   // While it is true, each response ends its connection.
   virtual bool is_stopping() const { return false; }
@@ -63,6 +79,7 @@ struct listener_options {
   // The log needs file descriptors too. So they get at most a quarter of the first 8,192, and half
   // of the others.
   size_t max_connections = 64;
+  size_t threads = 1;  // it takes fewer unless each can have 64 connections
   size_t max_body_bytes = 0;
   duration timeout{};                  // for receiving a request, and for sending a response
   duration handler_timeout = timeout;  // not below `timeout`

@@ -1,4 +1,4 @@
-// How a listener ends without failing a request.
+// How a listener spreads its connections over its threads, and ends without failing a request.
 #include "actors/operations/http/listener.h"
 
 #include <netinet/in.h>
@@ -6,8 +6,11 @@
 #include <sys/socket.h>
 
 #include <array>
+#include <format>
 #include <future>
+#include <map>
 #include <mutex>
+#include <thread>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,6 +23,7 @@ namespace {
 class http_listener_test : public testing::Test, handler {
  protected:
   static constexpr std::chrono::seconds patience{60};
+  static constexpr size_t threads = 3;
 
   void SetUp() override {
     const auto sockets = listen_on({"127.0.0.1", 0}).value();
@@ -27,10 +31,13 @@ class http_listener_test : public testing::Test, handler {
     socklen_t size = sizeof own;
     ASSERT_EQ(::getsockname(sockets[0]->get(), reinterpret_cast<sockaddr*>(&own), &size), 0);
     at_ = {"127.0.0.1", ntohs(own.sin_port)};
-    const listener_options options{.timeout = 2 * patience, .idle_timeout = 2 * patience};
+    const listener_options options{.max_connections = threads * 64,
+                                   .threads = threads,
+                                   .timeout = 2 * patience,
+                                   .idle_timeout = 2 * patience};
     listener_ = listener::start(sockets, options, *this).value();
   }
-  // The listener's thread calls this object, so it must end before the destructor begins.
+  // The listener's threads call this object, so they must end before the destructor begins.
   void TearDown() override { listener_ = nullptr; }
 
   std::unique_ptr<socket_holder> send_request() const {
@@ -49,14 +56,14 @@ class http_listener_test : public testing::Test, handler {
     return size < 0 ? "no answer" : std::string(piece.data(), size);
   }
 
-  std::mutex busy_;  // holds up the listener's thread
+  std::mutex busy_;  // holds up the listener's threads
   endpoint at_;
   std::unique_ptr<listener> listener_;
 
  private:
   std::optional<reply> check(const request& /*head*/) override { return std::nullopt; }
   pending handle(request /*whole*/, responder respond) override {
-    respond({});
+    respond({{200, std::format("thread {}", std::this_thread::get_id())}});
     return {};
   }
   reply refusal(int status, const std::string& why) const override { return {{status, why}}; }
@@ -65,10 +72,27 @@ class http_listener_test : public testing::Test, handler {
 
 // Otherwise its next request could arrive while the node shuts down, and be cut off.
 TEST_F(http_listener_test, a_drain_closes_a_connection_that_stays_idle) {
-  const auto socket = send_request();
-  ASSERT_THAT(receive(*socket), testing::HasSubstr("Connection: keep-alive"));
+  const std::array sockets{send_request(), send_request(), send_request()};
+  for (const auto& socket : sockets)
+    ASSERT_THAT(receive(*socket), testing::HasSubstr("Connection: keep-alive"));
   listener_->drain(patience);
-  EXPECT_EQ(receive(*socket), "");
+  for (const auto& socket : sockets) EXPECT_EQ(receive(*socket), "");
+}
+
+TEST_F(http_listener_test, all_threads_get_equal_shares_and_the_limit_holds_for_their_sum) {
+  std::vector<std::unique_ptr<socket_holder>> sockets;
+  std::map<std::string, size_t> of_thread;
+  while (sockets.size() < threads * 64) {
+    const auto response = receive(*sockets.emplace_back(send_request()));
+    ++of_thread[response.substr(response.find("thread"))];
+  }
+  for (const auto& [thread, count] : of_thread) EXPECT_EQ(count, 64U);
+  const auto further = send_request();
+  EXPECT_THAT(receive(*further), testing::StartsWith("HTTP/1.1 200"));
+  std::vector<pollfd> all;
+  all.reserve(sockets.size());
+  for (const auto& socket : sockets) all.push_back({socket->get(), POLLIN, 0});
+  EXPECT_EQ(::poll(all.data(), all.size(), 0), 1) << "an older one has made room";
 }
 
 TEST_F(http_listener_test, a_drain_waits_for_a_request_that_a_busy_listener_has_not_accepted) {

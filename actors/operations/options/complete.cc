@@ -10,6 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "actors/operations/options/option_table.h"
 #include "actors/otlp/otlp.h"
+#include "actors/runtime/strands.h"
 #include "storage/try.h"
 
 namespace troupe::options {
@@ -111,6 +112,7 @@ absl::StatusOr<member_options> complete(option_values values, const is_given_fun
   if (is_given("log_level")) {
     TROUPE_TRY_LET(m.log_level, parse_level(values.log_level));
   }
+  if (values.threads > runtime::max_threads) return wrong("threads", "must be at most 256");
   const auto network = parse_network(values.network);
   if (!network) return wrong("network", "must be troupe, middleman or middleman-tls");
   m.network.kind = *network;

@@ -191,6 +191,10 @@ std::vector<option> of_hosts(option_values& v) {
        hosts},
       {"entity_store", &v.entity_store,
        "memory, or disk: keep states and rows in RocksDB, with caches within entity-memory", hosts},
+      {"threads", &v.threads,
+       "cores over which the host spreads its groups and its API port, up to 256; 0: all that the "
+       "process may use",
+       hosts},
       {"disk_threads", &m.disk_threads, "threads for the files of all groups, from 1 to 256",
        hosts},
       {"group_metrics", &m.pages.group_metrics,

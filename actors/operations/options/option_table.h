@@ -23,6 +23,7 @@ struct option_values {
   std::string otlp_endpoint = {}, otlp_authorization_file = {};
   std::string log_level = "info";
   std::string entity_store = "memory";
+  uint64_t threads = 0;  // the scheduler has read it by then (runtime/strands.h)
 };
 
 struct section {

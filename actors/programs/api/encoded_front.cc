@@ -3,6 +3,7 @@
 #include "actors/programs/sessions/idempotent_message.h"
 #include "actors/programs/typed_front.h"
 #include "actors/runtime/compat/proxy.h"
+#include "actors/runtime/strands.h"
 #include "caf/event_based_actor.hpp"
 
 namespace troupe {
@@ -21,15 +22,10 @@ class result_receiver final : public compat::proxy {
                compat::context* /*where*/) override {
     if (m.match_elements<caf::error>())
       return then_(code_of(m.get_as<caf::error>(0), raft_errc::outcome_unknown), "");
-    // The front may run in the thread of the sockets, which must not spend long on one result.
-    constexpr size_t max_quick_bytes = 8 << 10;
-    const raft_errc code{m.get_as<uint8_t>(0)};
-    if (m.get_as<std::string>(1).size() <= max_quick_bytes)
-      return then_(code, m.get_as<std::string>(1));
-    home_system().spawn([code, m, then = then_] { then(code, m.get_as<std::string>(1)); });
+    then_(raft_errc{m.get_as<uint8_t>(0)}, std::move(m.get_mutable_as<std::string>(1)));
   }
 
-  const encoded_front::callback then_;
+  encoded_front::callback then_;
 };
 
 }  // namespace
@@ -47,14 +43,31 @@ encoded_front::encoded_front(const actor_description& program, front::options o)
       front::start(system, with_encoded_requests(std::move(o))));
 }
 
-std::shared_ptr<void> encoded_front::watch(size_t group, watched_read read,
-                                           watched_reads::callback then) const {
-  return add_waiter(caf::actor_cast<caf::actor>(front_), group, std::move(read), std::move(then));
+// The number of a shard is the end of its name, which decides its strand
+// (runtime::strand_of_group).
+std::vector<encoded_front> encoded_front::of_shards(const actor_description& program,
+                                                    front::options o) {
+  const auto shards = std::exchange(o.groups, {});
+  const auto strands = runtime::strands_of(o.partner.home_system());
+  o.waves = make_shared_waves(shards.size());
+  std::vector<encoded_front> all;
+  for (size_t strand = 0; strand < std::min(strands, shards.size()); ++strand) {
+    const runtime::strand_scope scope(strand);
+    o.groups.clear();
+    for (size_t i = strand; i < shards.size(); i += strands) o.groups.push_back(shards[i]);
+    all.emplace_back(program, o);
+  }
+  for (size_t i = strands; i < shards.size(); ++i)
+    all.emplace_back(all[i % strands]).group_ = i / strands;
+  return all;
 }
 
-void encoded_front::ask(size_t group, std::string entry, const std::string& key,
-                        callback then) const {
-  auto m = caf::make_message(uint64_t{group}, std::move(entry));
+std::shared_ptr<void> encoded_front::watch(watched_read read, watched_reads::callback then) const {
+  return add_waiter(caf::actor_cast<caf::actor>(front_), group_, std::move(read), std::move(then));
+}
+
+void encoded_front::ask(std::string entry, const std::string& key, callback then) const {
+  auto m = caf::make_message(uint64_t{group_}, std::move(entry));
   if (!key.empty()) m = idempotent_message(std::move(m), key);
   compat::enqueue(
       front_, compat::make_proxy<result_receiver>(front_->get()->home_system(), std::move(then)),

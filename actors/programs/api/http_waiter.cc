@@ -53,11 +53,10 @@ api_call start_and_wait(const api_target& target, std::string entry, const api_r
   auto then = [=, weak = std::weak_ptr(job)](raft_errc code, const std::string& started) {
     if (code != raft_errc::none || !started.starts_with(value_follows))
       return waiter.respond(waiter.message->reply_for(code, started));
-    if (const auto waiting = weak.lock())
-      *waiting = target.front.watch(target.group, result, waiter);
+    if (const auto waiting = weak.lock()) *waiting = target.front.watch(result, waiter);
   };
   return {[target, entry = std::move(entry), key = request.idempotency_key, then] {
-            target.front.ask(target.group, entry, key, then);
+            target.front.ask(entry, key, then);
           },
           {.job = job,
            .hold = request.port->can_hold() ? request.waiting.wait.value_or(default_wait)
@@ -79,21 +78,23 @@ api_call call_with_entry(std::shared_ptr<const json_message> message, api_target
     const auto hold =
         caller.wants_stream ? wait_headers::max_wait : caller.wait.value_or(duration());
     return {nullptr,
-            {.job = target.front.watch(target.group, {topic_of_key(request.key), std::move(entry)},
+            {.job = target.front.watch({topic_of_key(request.key), std::move(entry)},
                                        http_waiter{std::move(message), caller, std::move(respond)}),
              .hold = hold}};
   }
-  auto reply = [message = std::move(message), caller, wants_hold, to = std::move(respond)](
-                   raft_errc code, const std::string& result) {
-    auto made = message->reply_for(code, result);
-    if (message->is_read()) made = unless_known(tagged_reply(std::move(made)), caller);
-    const bool would_wait = wants_hold && (caller.wants_stream || is_unfinished(made));
-    to(would_wait ? too_many_waiters() : std::move(made));
+  auto then = [message = std::move(message), caller = caller, wants_hold, to = std::move(respond)](
+                  raft_errc code, std::string result) mutable {
+    std::move(to).later(
+        [=, message = std::move(message), caller = std::move(caller), result = std::move(result)] {
+          auto made = message->reply_for(code, result);
+          if (message->is_read()) made = unless_known(tagged_reply(std::move(made)), caller);
+          const bool would_wait = wants_hold && (caller.wants_stream || is_unfinished(made));
+          return would_wait ? too_many_waiters() : std::move(made);
+        });
   };
-  return {[front = std::move(target.front), group = target.group, bytes = std::move(entry),
-           key = request.idempotency_key, then = std::move(reply)]() mutable {
-    front.ask(group, std::move(bytes), key, std::move(then));
-  }};
+  return {
+      [front = std::move(target.front), bytes = std::move(entry), key = request.idempotency_key,
+       then = std::move(then)]() mutable { front.ask(std::move(bytes), key, std::move(then)); }};
 }
 
 }  // namespace troupe

@@ -11,7 +11,6 @@ namespace troupe {
 
 struct api_target {
   encoded_front front;
-  size_t group = 0;         // among those of the front
   std::string prefix = {};  // as in json_message::entry_for
 };
 

@@ -1,11 +1,13 @@
 #include "actors/programs/api/public_messages.h"
 
 #include <map>
+#include <mutex>
 
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/kind_monitor.h"
 #include "actors/programs/api/json_message.h"
 #include "actors/protocol/edge/weak_handle.h"
+#include "actors/runtime/strands.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -48,19 +50,24 @@ struct group_fronts {
     };
     if (!exists(group))
       return absl::NotFoundError("this host knows no such group of the kind " + kind);
+    const std::lock_guard lock(*mutex);
     if (fronts.size() > 2 * after_last_sweep) {
       std::erase_if(fronts, [&](const auto& named) { return !exists(named.first); });
       after_last_sweep = fronts.size();
     }
-    if (!fronts.contains(group))
+    if (!fronts.contains(group)) {
+      const runtime::strand_scope scope(
+          runtime::strand_of_group(group, runtime::strands_of(running->system())));
       fronts.try_emplace(group, program,
                          front_options_for(*running, group, running->request_timeout()));
+    }
     return api_target{fronts.at(group)};
   }
 
   const actor_description& program;
   weak_handle<group_host> host;
   std::string kind;
+  std::shared_ptr<std::mutex> mutex = std::make_shared<std::mutex>();
   std::map<std::string, encoded_front> fronts = {};
   size_t after_last_sweep = 0;
 };

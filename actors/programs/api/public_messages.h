@@ -14,7 +14,7 @@ namespace troupe {
 struct api_routing {
   std::string kind = {};  // of the groups, for their paths; empty for keyed types and a plain node
   std::string key_name = {};  // as in api_operation
-  // Called only in the thread of the port.
+  // All threads of the port call it.
   std::function<absl::StatusOr<api_target>(const std::string& key)> find;
   api_refuser refuse;
 };

@@ -24,6 +24,7 @@ class bundle_pacer {
   struct awaited {
     size_t calls = 1;
     instant until = instant::max();
+    bool holds_reads = false;  // else any read ends it
   };
 
   void on_sent(instant now) { sent_ = now; }

@@ -7,6 +7,7 @@
 #include "actors/programs/sessions/idempotent_message.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "actors/runtime/compat/monitor_owner.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 #include "proto/check.h"
@@ -23,6 +24,11 @@ void encode(const compat::content& message, encoded_request& request) try {
   request.items.clear();
 }
 
+void wake_front(const caf::actor_addr& address) {
+  if (const auto running = caf::actor_cast<caf::strong_actor_ptr>(address))
+    compat::enqueue(running, nullptr, caf::make_message_id(), wake{}, nullptr);
+}
+
 }  // namespace
 
 caf::actor front::start(caf::actor_system& system, options o) {
@@ -35,7 +41,11 @@ caf::actor front::start(caf::actor_system& system, options o) {
 }
 
 front::front(caf::actor_config& config, options o)
-    : base(config), kept_(std::move(o.kept)), options_(std::move(o)) {
+    : base(config),
+      kept_(std::move(o.kept)),
+      waves_(o.waves ? std::move(o.waves) : make_shared_waves(o.groups.size()), o.groups.size(),
+             compat::has_threads(home_system()), std::bind_front(wake_front, address())),
+      options_(std::move(o)) {
   const front_session::owner self{this, options_, replies_, waves_, [this] { advance(); }};
   if (options_.groups.empty())
     sessions_.emplace_back(self, 0, server_rotation(options_.servers, options_.find_servers));
@@ -102,7 +112,7 @@ bool front::intercept(const compat::mail& mail, compat::context* where) {
   encode(message, request);
   if (keyed != nullptr && !kind->is_read) request.key = mail.content().get_as<std::string>(1);
   const auto pushed = intake_.push(request);
-  if (pushed == request_intake::pushed::wakes_front)
+  if (waves_.on_request() || pushed == request_intake::pushed::wakes_front)
     compat::enqueue(ctrl(), nullptr, caf::make_message_id(), wake{}, where);
   if (pushed == request_intake::pushed::full)
     sessions_[request.group].refuse(request, raft_errc::busy);
@@ -120,25 +130,34 @@ void front::on_tick(const tick& t) {
 void front::advance() {
   const runtime::wakeups::deferral deferral(deferred_);
   const auto now = clock().now();
-  for (auto& request : intake_.take()) sessions_[request.group].add(std::move(request));
-  for (auto& session : sessions_) session.respond(now);
-  const auto how = waves_.pace_at(now);
-  for (auto& session : sessions_) session.send_bundles(how, now);
-  // A session that leaves the wave may have been the last that the others waited for.
-  if (how == pace::hold && waves_.pace_at(now) == pace::release)
-    for (auto& session : sessions_) session.send_bundles(pace::release, now);
-  sleep(now);
+  take_requests(now);
+  // A session that leaves a wave may have been the last that the others waited for.
+  for (;;) {
+    const auto how = waves_.paces_at(now);
+    if (std::ranges::contains(how, pace::release))
+      take_requests(now);  // which the wave has counted
+    for (auto& session : sessions_) session.send_bundles(how, now);
+    if (const auto rest = waves_.rest_after(how, now)) return sleep(*rest);
+  }
 }
 
-void front::sleep(instant now) {
+void front::take_requests(instant now) {
+  for (auto& request : intake_.take()) sessions_[request.group].add(std::move(request));
+  for (auto& session : sessions_) session.respond(now);
+}
+
+void front::sleep(wave_share::rest rest) {
   bundle_pacer::awaited awaited;
-  if (waves_.pace_at(now) == pace::hold) {
-    wave_end_.set(this, waves_.deadline());
-    awaited = waves_.awaited();
-  } else {
+  if (rest.holds_writes)
+    awaited.calls = bundle_pacer::many_calls;
+  else if (sessions_.size() == 1)
+    awaited = sessions_.front().awaited();
+  awaited.until = std::min(awaited.until, rest.until);
+  awaited.holds_reads = rest.holds_reads;
+  if (rest.until != instant::max())
+    wave_end_.set(this, rest.until);
+  else
     wave_end_.cancel();
-    if (sessions_.size() == 1) awaited = sessions_.front().awaited();
-  }
   if (!intake_.sleep(awaited)) send(this, wake{});
 }
 

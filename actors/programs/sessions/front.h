@@ -66,14 +66,15 @@ class front
   void on_exit_enqueued() override { intake_.close(); }
   void on_tick(const tick& t);
   void advance();
-  void sleep(instant now);
+  void take_requests(instant now);
+  void sleep(wave_share::rest rest);
 
   std::shared_ptr<void> kept_;
+  wave_share waves_;
   const options options_;
   const size_t groups_ = std::max<size_t>(options_.groups.size(), 1);
   request_intake intake_{groups_};
   reply_queue replies_;
-  wave_pacer waves_{groups_};
   alarm wave_end_;
   runtime::wakeups deferred_;
   std::deque<front_session> sessions_;

@@ -8,6 +8,7 @@
 
 #include "actors/programs/sessions/bundle_wrapper.h"
 #include "actors/programs/sessions/server_rotation.h"
+#include "actors/programs/sessions/wave_share.h"
 #include "actors/raft.h"
 
 namespace troupe {
@@ -40,6 +41,8 @@ struct front_options {
   // only messages of its `kinds`, in any thread, and returns a position in `groups`.
   std::vector<server_rotation> groups = {};
   size_t (*group_of)(const compat::content& message, size_t groups) = nullptr;
+  // Those that it shares with other fronts; null: it has its own. settings() does not have them.
+  std::shared_ptr<shared_waves> waves = nullptr;
 };
 
 }  // namespace troupe

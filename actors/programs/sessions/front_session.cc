@@ -67,12 +67,14 @@ void front_session::respond(instant now) {
     deadline_check_.set_by(self_, std::min(queue_.next_deadline(now), now + check_interval));
 }
 
-void front_session::send_bundles(pace how, instant now) {
-  const bool is_released = awaits_wave_ && how != pace::hold;
-  if (!std::exchange(has_changed_, false) && !is_released) return;
-  awaits_wave_ = how == pace::hold;
+void front_session::send_bundles(wave_share::paces how, instant now) {
+  const auto is_released = [&](lane l) { return awaits_wave_[l] && how[l] != pace::hold; };
+  if (!std::exchange(has_changed_, false) && !is_released(lane::writes) &&
+      !is_released(lane::reads))
+    return;
   for (const auto l : {lane::writes, lane::reads}) {
-    while (auto* r = queue_.next(l, how, now)) {
+    awaits_wave_[l] = how[l] == pace::hold;
+    while (auto* r = queue_.next(l, how[l], now)) {
       queue_.bundles(l).begin_attempt(*r);
       if (l == lane::writes)
         send_writes(*r);
@@ -82,7 +84,7 @@ void front_session::send_bundles(pace how, instant now) {
     if (const auto until = queue_.bundles(l).paused_until(); until && now < *until)
       pause_.set_by(self_, *until);
   }
-  if (const auto held = queue_.held_until(how, now))
+  if (const auto held = queue_.held_until(how[lane::writes], now))
     hold_.set(self_, *held);
   else
     hold_.cancel();

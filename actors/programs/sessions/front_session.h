@@ -23,7 +23,7 @@ class front_session {
     caf::event_based_actor* self;
     const front_options& options;
     reply_queue& replies;
-    wave_pacer& waves;
+    wave_share& waves;
     std::function<void()> advance;  // called after an outcome
   };
 
@@ -37,7 +37,7 @@ class front_session {
 
   // The front calls these two after each event. They do nothing if it did not concern this session.
   void respond(instant now);
-  void send_bundles(pace how, instant now);
+  void send_bundles(wave_share::paces how, instant now);
   // The requests that would let its newest bundle leave.
   bundle_pacer::awaited awaited() {
     return hold_.armed() ? queue_.awaited() : bundle_pacer::awaited();
@@ -75,9 +75,9 @@ class front_session {
   server_rotation servers_;
   const std::unique_ptr<bundle_wrapper> wrapper_ =
       options_.make_wrapper ? options_.make_wrapper(self_, options_) : nullptr;
-  bool has_changed_ = false;  // since the last send_bundles()
-  bool awaits_wave_ = false;
-  alarm pause_;  // ends the pause before a retry
+  bool has_changed_ = false;              // since the last send_bundles()
+  std::array<bool, 2> awaits_wave_ = {};  // by lane
+  alarm pause_;                           // ends the pause before a retry
   alarm deadline_check_;
   alarm hold_;        // ends the wait of the newest bundle of writes for more requests
   alarm read_again_;  // starts another attempt of a read whose answer is late

@@ -10,7 +10,8 @@ bool request_intake::backlog::satisfies(const bundle_pacer::awaited& awaited) co
   const bool fills_bundle =
       requests.size() >= bundle_pacer::many_calls || bytes >= bundle_pacer::many_bytes;
   const bool is_late = requests.back().arrived >= awaited.until;
-  return has_read || fills_bundle || is_late || requests.size() >= awaited.calls;
+  return (reads != 0 && !awaited.holds_reads) || fills_bundle || is_late ||
+         requests.size() - reads >= awaited.calls;
 }
 
 // A request that is too large by itself gets to the front, which says so.
@@ -21,7 +22,7 @@ request_intake::pushed request_intake::push(encoded_request& request) {
   const auto bytes = request.items.bytes().size() + sizeof request;
   bytes_of_group_[request.group] += bytes;
   backlog_.bytes += bytes;
-  backlog_.has_read |= request.kind->is_read;
+  if (request.kind->is_read) ++backlog_.reads;
   backlog_.requests.push_back(std::move(request));
   if (!sleeps_for_ || !backlog_.satisfies(*sleeps_for_)) return pushed::waits;
   sleeps_for_.reset();

@@ -49,8 +49,7 @@ class request_intake {
     bool satisfies(const bundle_pacer::awaited& awaited) const;
 
     std::vector<encoded_request> requests;
-    size_t bytes = 0;
-    bool has_read = false;
+    size_t bytes = 0, reads = 0;
   };
 
   std::mutex mutex_;

@@ -35,7 +35,7 @@ retry_queue<request_queue::bundle> new_lane(uint64_t session) {
 
 }  // namespace
 
-request_queue::request_queue(options o, reply_queue& replies, wave_pacer& waves, size_t group)
+request_queue::request_queue(options o, reply_queue& replies, wave_share& waves, size_t group)
     : options_(std::move(o)),
       replies_(replies),
       waves_(waves),
@@ -44,7 +44,6 @@ request_queue::request_queue(options o, reply_queue& replies, wave_pacer& waves,
 
 void request_queue::add(encoded_request request, uint64_t sender_number) {
   auto& [from, kind, now, group, tag, items, trace, key] = request;
-  waves_.on_request();
   replies_.on_request();
   pacer_.on_request();
   const auto cost = items.bytes().size() + call_cost;
@@ -94,21 +93,20 @@ request_queue::bundle& request_queue::open_bundle(lane l, instant now) {
 request_queue::bundle* request_queue::next(lane l, pace how, instant now) {
   auto* r = lanes_[l].next(now);
   if (r == nullptr || !may_send(l, *r)) return nullptr;
-  if (l == reads) return r;
-  if (r == &lanes_[l].newest() && held_until(how, now)) return nullptr;
-  if (!may_await_wave())
-    waves_.leave(group_);
+  if (l == writes && r == &lanes_[l].newest() && held_until(how, now)) return nullptr;
+  if (!may_await_wave(l))
+    waves_.leave(l, group_);
   else if (how == pace::hold)
     return nullptr;
   else
-    waves_.on_sent(group_, r->calls.size(), now);
-  pacer_.on_sent(now);
+    waves_.on_sent(l, group_, r->calls.size(), now);
+  if (l == writes) pacer_.on_sent(now);
   return r;
 }
 
 // A group that fails or has a backlog stays out of the waves, so that it holds up no other.
-bool request_queue::may_await_wave() {
-  auto& all = lanes_[writes];
+bool request_queue::may_await_wave(lane l) {
+  auto& all = lanes_[l];
   return all.size() == 1 && !all.is_retrying() && has_room(all.newest()) &&
          all.newest().calls.size() < bundle_pacer::many_calls;
 }
@@ -163,7 +161,7 @@ bool request_queue::settle_oldest(lane l, instant now) {
   auto& oldest = lanes_[l].oldest();
   if (oldest.is_finished()) {
     if (l == writes) pacer_.on_answered(oldest.calls.size(), now);
-    if (l == writes) waves_.on_answered(group_, now);
+    waves_.on_answered(l, group_, now);
     if (l == writes && keep_postponed(now)) {
       lanes_[l].pause_until(now + pause_after_postponement);
       if (move_postponed_to_next()) return true;

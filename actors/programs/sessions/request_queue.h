@@ -16,7 +16,7 @@
 #include "actors/programs/sessions/reply_queue.h"
 #include "actors/programs/sessions/request_intake.h"
 #include "actors/programs/sessions/retry_queue.h"
-#include "actors/programs/sessions/wave_pacer.h"
+#include "actors/programs/sessions/wave_share.h"
 
 namespace troupe {
 
@@ -46,7 +46,8 @@ class request_queue {
     int timeouts = 0;      // for writes: the attempts that got no answer in time
     frames results;        // for reads, these may arrive over several attempts
   };
-  enum lane { writes, reads };
+  using lane = wave_share::kind;
+  using enum wave_share::kind;
   // For metrics: learns of each response, and how long the request has taken. Any thread may
   // call it.
   using observer = std::function<void(uint32_t type, duration latency, bool is_error)>;
@@ -61,7 +62,7 @@ class request_queue {
   };
 
   // The queues of all groups of a front share `replies` and `waves`.
-  request_queue(options o, reply_queue& replies, wave_pacer& waves, size_t group);
+  request_queue(options o, reply_queue& replies, wave_share& waves, size_t group);
 
   // Adds a request to a bundle. A request that cannot be encoded or does not fit is refused at
   // once.
@@ -92,7 +93,7 @@ class request_queue {
 
   bundle& open_bundle(lane l, instant now);
   bool may_send(lane l, const bundle& r) const;
-  bool may_await_wave();
+  bool may_await_wave(lane l);
   bool settle_oldest(lane l, instant now);
   bool keep_postponed(instant now);
   bool move_postponed_to_next();
@@ -100,7 +101,7 @@ class request_queue {
 
   const options options_;
   reply_queue& replies_;
-  wave_pacer& waves_;
+  wave_share& waves_;
   const size_t group_;
   instant responded_at_;
   retry_queue<bundle> lanes_[2];

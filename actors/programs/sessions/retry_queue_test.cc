@@ -224,7 +224,7 @@ TEST(retry_queue_test, a_bundle_that_replaces_one_that_was_given_up_closes_a_new
   session_table sessions;
   sessions.set_evicted_up_to(10);
   reply_queue replies;
-  wave_pacer waves(1);
+  wave_share waves(nullptr, 1, /*has_threads=*/false, nullptr);
   request_queue queue({5s, 7}, replies, waves, 0);
   auto& writes = queue.bundles(request_queue::writes);
   const auto header = [&](request_queue::bundle& r) {

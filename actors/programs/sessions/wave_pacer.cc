@@ -12,11 +12,6 @@ pace wave_pacer::pace_at(instant now) const {
   return is_over(now) ? pace::release : pace::hold;
 }
 
-// While bundles are in flight, their outcomes wake the front.
-bundle_pacer::awaited wave_pacer::awaited() const {
-  return {in_flight_ == 0 ? absent_ : bundle_pacer::many_calls, deadline_};
-}
-
 // No later wave waits for the bundles that are still in flight.
 void wave_pacer::on_sent(size_t group, size_t calls, instant now) {
   leave(group);
@@ -37,14 +32,16 @@ void wave_pacer::leave(size_t group) {
   in_flight_ -= std::exchange(calls_of_[group], 0);
 }
 
-// A wave takes at most three times as long as its fastest group. Callers that do not return add a
-// quarter to it.
-void wave_pacer::on_answered(size_t group, instant now) {
+// With idle cores, a wave takes at most three times as long as its fastest group, and callers that
+// do not return add a quarter to it.
+void wave_pacer::on_answered(size_t group, instant now, bool are_cores_busy) {
   if (calls_of_[group] == 0) return;
   absent_ += calls_of_[group];
   leave(group);
-  deadline_ = std::min(deadline_, now + 2 * (now - began_));
-  if (in_flight_ == 0) deadline_ = std::min(deadline_, now + (now - began_) / 4);
+  const auto taken = now - began_;
+  if (!are_cores_busy) deadline_ = std::min(deadline_, now + 2 * taken);
+  if (in_flight_ == 0)
+    deadline_ = std::min(deadline_, now + (are_cores_busy ? 8 * taken : taken / 4));
 }
 
 }  // namespace troupe

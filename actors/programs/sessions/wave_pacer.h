@@ -1,14 +1,15 @@
-// When a front of several groups sends its small bundles of writes. Callers move from group to
-// group, so sessions that pace themselves (bundle_pacer.h) send a bundle for every few requests.
-// While `min_calls` calls are in flight to several groups, all bundles leave together instead, as
-// one wave. They are larger then, and share packets, syncs and wake-ups.
+// When a front of several groups sends its small bundles of writes, or of reads. Callers move from
+// group to group, so sessions that pace themselves (bundle_pacer.h) send a bundle for every few
+// requests. While `min_calls` calls are in flight to several groups, all bundles leave together
+// instead, as one wave. They are larger then, and share packets, syncs and wake-ups.
 //
 // It has no actor or clock, and knows each group by its number.
 #pragma once
 
+#include <algorithm>
+#include <optional>
 #include <vector>
 
-#include "actors/programs/sessions/bundle_pacer.h"
 #include "proto/ids.h"
 
 namespace troupe {
@@ -29,17 +30,21 @@ class wave_pacer {
   explicit wave_pacer(size_t groups) : calls_of_(groups) {}
 
   pace pace_at(instant now) const;
-  // Only while the pace is `hold`: when that ends at the latest, and the requests that end it.
+  // Only while the pace is `hold`: when that ends at the latest, and how many further requests end
+  // it. While bundles are in flight, no number does.
   instant deadline() const { return deadline_; }
-  bundle_pacer::awaited awaited() const;
+  std::optional<size_t> awaited_requests() const {
+    return in_flight_ == 0 ? std::optional(absent_) : std::nullopt;
+  }
 
   // The group's bundle joins the wave, or begins the next one.
   void on_sent(size_t group, size_t calls, instant now);
   // The group sends outside the waves, and none waits for it.
   void leave(size_t group);
-  // The callers of the group's bundle will probably send again.
-  void on_answered(size_t group, instant now);
-  void on_request() { absent_ -= std::min<size_t>(absent_, 1); }
+  // The callers of the group's bundle will probably send again. While the cores are busy, the next
+  // wave waits longer for them, since small waves would take the CPU from those callers.
+  void on_answered(size_t group, instant now, bool are_cores_busy = false);
+  void on_requests(size_t count) { absent_ -= std::min(absent_, count); }
 
  private:
   bool is_over(instant now) const { return now >= deadline_ || (in_flight_ == 0 && absent_ == 0); }

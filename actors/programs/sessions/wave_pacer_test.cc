@@ -43,10 +43,10 @@ TEST_F(wave_pacer_test, the_next_wave_leaves_when_the_last_caller_has_returned) 
   send_busy_wave();
   answer_all(4ms);
   const auto now = began_ + 4ms;
-  EXPECT_EQ(pacer_.awaited().calls, many);
-  for (size_t i = 1; i < many; ++i) pacer_.on_request();
+  EXPECT_EQ(pacer_.awaited_requests(), many);
+  pacer_.on_requests(many - 1);
   EXPECT_EQ(pacer_.pace_at(now), pace::hold);
-  pacer_.on_request();
+  pacer_.on_requests(1);
   EXPECT_EQ(pacer_.pace_at(now), pace::release);
 }
 
@@ -61,6 +61,17 @@ TEST_F(wave_pacer_test, callers_that_do_not_return_cost_a_quarter_of_the_wave) {
   answer_all(4ms);
   EXPECT_EQ(pacer_.deadline(), began_ + 5ms);
   EXPECT_EQ(pacer_.pace_at(began_ + 5ms), pace::release);
+}
+
+TEST_F(wave_pacer_test, busy_cores_give_callers_more_time_but_no_more_than_the_longest_wave) {
+  for (const auto& [taken, end] :
+       {std::pair(1ms, duration(9ms)), {4ms, wave_pacer::longest_wave}}) {
+    pacer_ = wave_pacer(16);
+    send_busy_wave();
+    for (size_t i = 0; i < many; ++i)
+      pacer_.on_answered(i, began_ + taken, /*are_cores_busy=*/true);
+    EXPECT_EQ(pacer_.deadline(), began_ + end);
+  }
 }
 
 TEST_F(wave_pacer_test, the_fastest_group_bounds_the_wait_for_slow_ones) {

@@ -32,6 +32,11 @@ class histogram {
     increase(sum_, value);
   }
   void add(duration time) { add(static_cast<uint64_t>(std::max(time, duration()).count())); }
+  // Counts all values of another histogram with the same bounds.
+  void add_all(const histogram& other) {
+    for (size_t i = 0; i <= bounds_.size(); ++i) increase(counts_[i], other.counts_[i]);
+    increase(sum_, other.sum_);
+  }
 
   reading read() const {
     reading r{bounds_, {}, sum_.load(std::memory_order_relaxed)};

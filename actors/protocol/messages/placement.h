@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "actors/protocol/messages/as_actor.h"
@@ -11,7 +12,8 @@
 namespace troupe {
 
 // A pool whose threads the system waits for when it ends. Null if the system has no threads.
-std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t threads);
+std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t threads,
+                                              std::string name = "troupe.pool");
 
 // Gives a thread of its own as a pool of one. Actors that start while the node runs need that: at
 // the limit of threads a pool waits, while CAF throws, and then never lets its system end.

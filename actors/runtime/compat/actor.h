@@ -1,10 +1,12 @@
 // Base classes that make an actor exit in the same way under both versions.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <utility>
 
 #include "actors/runtime/compat/mail.h"
+#include "actors/runtime/compat/strand_scope.h"
 #include "caf/scheduled_actor.hpp"
 
 #if TROUPE_CAF_1
@@ -254,13 +256,20 @@ class answering : public droppable<Base> {
   }
 };
 
-// By this base class the tuned scheduler knows an actor that may run in the thread of the sockets.
-struct quick_actor {};
+// By this base class the tuned scheduler knows an actor that may run in an event loop.
+struct quick_actor {
+  std::atomic<size_t> strand = strand_scope::current();  // changes only while the actor runs
+};
 
 template <class Base>
 class quick : public Base, public quick_actor {
  public:
   using Base::Base;
+
+  caf::resumable::resume_result resume(context* where, size_t max_messages) override {
+    const strand_scope scope(strand);
+    return Base::resume(where, max_messages);
+  }
 };
 
 #endif

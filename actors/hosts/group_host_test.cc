@@ -527,8 +527,9 @@ TEST_F(group_host_test, threads_and_open_files_do_not_grow_with_the_groups) {
     add(1, absl::StrCat(i));
   }
   // A pool adds threads when a busy machine holds up all that it has.
-  // A strand's loop takes a thread and three descriptors.
-  const size_t pools = size_t{2} * (4 + 2 * runtime::threads_of(caf::actor_system_config()));
+  // The loop of each strand after the first takes a thread and three descriptors.
+  const size_t threads = runtime::threads_of(caf::actor_system_config());
+  const size_t pools = 2 * (4 + threads) + 4 * ((threads - 1) / 2);
   EXPECT_LT(entries_of("/proc/self/task") + entries_of("/proc/self/fd"), before + pools + 20);
 }
 

@@ -12,14 +12,41 @@
 namespace troupe {
 namespace {
 
-size_t cores_with(const std::map<std::string, std::string>& files) {
-  const std::string root = testing::TempDir() + "cgroups";
+using file_texts = std::map<std::string, std::string>;
+
+std::string root_with(const file_texts& files) {
+  std::string root = testing::TempDir() + "cgroups";
   std::filesystem::remove_all(root);
   for (const auto& [path, text] : files) {
     std::filesystem::create_directories(std::filesystem::path(root + path).parent_path());
     std::ofstream(root + path) << text;
   }
-  return cores_of_process(root);
+  return root;
+}
+
+uint64_t memory_with(const file_texts& files) { return memory_of_process(root_with(files)); }
+
+size_t cores_with(const file_texts& files) { return cores_of_process(root_with(files)); }
+
+TEST(process_limits_test, the_least_memory_limit_of_a_cgroup_and_its_parents_holds) {
+  EXPECT_EQ(memory_with({{"/proc/self/cgroup", "0::/a/b\n"},
+                         {"/sys/fs/cgroup/a/b/memory.max", "max\n"},
+                         {"/sys/fs/cgroup/a/memory.max", "7000\n"},
+                         {"/sys/fs/cgroup/memory.max", "9000\n"}}),
+            7000U);
+  EXPECT_EQ(memory_with({{"/proc/self/cgroup", "5:cpu:/x\n4:memory:/docker/1\n"},
+                         {"/sys/fs/cgroup/memory/memory.limit_in_bytes", "5000\n"}}),
+            5000U);
+  EXPECT_GT(memory_with({{"/proc/self/cgroup", "junk"}}), 100U << 20);
+}
+
+TEST(process_limits_test, the_lower_of_memory_high_and_memory_max_holds) {
+  for (const uint64_t high : {6000, 8000})
+    EXPECT_EQ(memory_with({{"/proc/self/cgroup", "0::/a/b\n"},
+                           {"/sys/fs/cgroup/a/b/memory.max", "7000\n"},
+                           {"/sys/fs/cgroup/a/b/memory.high", "max\n"},
+                           {"/sys/fs/cgroup/a/memory.high", std::to_string(high)}}),
+              std::min<uint64_t>(high, 7000));
 }
 
 TEST(process_limits_test, the_least_quota_of_a_cgroup_and_its_parents_is_rounded_up) {

@@ -4,8 +4,6 @@ Each has three processes with fsync, and 10,000 keys. They use the ports 7371 to
 """
 import argparse
 import contextlib
-import os
-import pathlib
 import re
 import resource
 import statistics
@@ -44,9 +42,8 @@ def three_processes(commands: list[list[str]]) -> Iterator[list[int]]:
 
 
 def cpu_seconds(pids: list[int]) -> float:
-    stats = (pathlib.Path(f'/proc/{pid}/stat').read_text('ascii') for pid in pids)
-    ticks = sum(int(field) for stat in stats for field in stat.split(')')[1].split()[11:13])
-    return ticks / os.sysconf('SC_CLK_TCK')
+    # The id of a process's clock, as clock_getcpuclockid makes it.
+    return sum(time.clock_gettime(~pid << 3 | 2) for pid in pids)
 
 
 def http_load(connections: int, seconds: int, lua: str = SCRIPT,

@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from tools.bench import feature_http
-from tools.bench.counter_rates import API, PORT, counter_commands, three_processes
+from tools.bench.counter_rates import API, PORT, counter_commands, cpu_seconds, three_processes
 from tools.bench.feature_http import KEYS
 from tools.bench.polling import wait_until
 
@@ -46,18 +46,16 @@ def run(command: list[str], typed: str = '') -> None:
         raise SystemExit(f'{command}: {done.stderr.decode()}')
 
 
-def cpu_seconds(pids: list[int]) -> float:
+def cpu_with_children(pids: list[int]) -> float:
     """Of these processes, and of the children that have ended."""
     children = resource.getrusage(resource.RUSAGE_CHILDREN)
-    # The id of a process's clock, as clock_getcpuclockid makes it.
-    return (children.ru_utime + children.ru_stime +
-            sum(time.clock_gettime(~pid << 3 | 2) for pid in pids))
+    return children.ru_utime + children.ru_stime + cpu_seconds(pids)
 
 
 def cpu_of(pids: list[int], work: Callable[[], object]) -> float:
-    before = cpu_seconds(pids)
+    before = cpu_with_children(pids)
     work()
-    return cpu_seconds(pids) - before
+    return cpu_with_children(pids) - before
 
 
 @dataclasses.dataclass
@@ -131,10 +129,10 @@ class Bench:
             with self.one_host() as pids:
                 seconds['import', 'ctl'] = cpu_of(
                     pids, partial(self.ctl, 'entities', 'import', f'{folder}/lines'))
-            before = cpu_seconds([])
+            before = cpu_with_children([])
             self.ctl('restore', f'{folder}/backup', f'{folder}/restored', f'1={HOST}')
             with self.one_host(f'{folder}/restored') as pids:
-                seconds['restore', 'ctl'] = cpu_seconds(pids) - before
+                seconds['restore', 'ctl'] = cpu_with_children(pids) - before
         return {name: Cost(taken, rounds * KEYS, size) for name, taken in seconds.items()}
 
 

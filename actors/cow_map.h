@@ -128,10 +128,6 @@ class cow_map {
   const_iterator upper_bound(const Key& key) const {
     return iterator_at(seek(root(), not_above(key)));
   }
-  // The last entry whose key is less than this one; end() if there is none.
-  const_iterator last_below(const Key& key) const {
-    return iterator_at(seek_back(root(), below(key)));
-  }
   // Calls `visit` with the entries whose keys are less than this one, from the last, until it
   // returns false. It must not change the map, or keep a reference to an entry.
   template <class Visit>

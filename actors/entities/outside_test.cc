@@ -237,6 +237,8 @@ TEST_F(outside_test, an_import_names_what_is_wrong_in_a_line) {
   EXPECT_EQ(error_of(R"(,"state":{})"), "");
   EXPECT_EQ(error_of(""), "it has no state");
   EXPECT_EQ(error_of(R"(,"state":{"sum":1})"), "state: sum: there is no such field, only total");
+  EXPECT_EQ(error_of(R"(,"stat":{})"),
+            "stat: there is no such field, only type, key, version, last_id, state, timers, tasks");
   EXPECT_EQ(error_of(R"(,"state":{"total":1,"total":2})"), "state.total: it is there twice");
   EXPECT_EQ(error_of(R"(,"state":{},"version":1)"),
             "state: it has version 1, and the shard takes version 0");

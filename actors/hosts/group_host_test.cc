@@ -539,7 +539,7 @@ TEST_F(group_host_test, more_machines_hang_than_there_are_threads_and_another_gr
       {"hanging", [over](const std::string&) { return std::make_shared<hanging_machine>(over); }});
   start_cluster(1);
   std::vector<std::future<reply>> writes;
-  for (size_t i = 0; i < std::min(std::thread::hardware_concurrency(), 64u) + 4; ++i) {
+  for (size_t i = 0; i < runtime::threads_of(caf::actor_system_config()) + 4; ++i) {
     create(absl::StrCat(i), "hanging");
     auto replica = host(1).find(absl::StrCat(i)).value();
     await(replica, until::leader_known());

@@ -270,8 +270,7 @@ absl::Status replica_set::save(const proto::Group& record) {
 absl::Status replica_set::run(const proto::Group& record, bool joins) {
   const auto& name = record.name();
   const trace::subject of(name);
-  const runtime::strand_scope scope(
-      runtime::strand_of_group(name, options_.node.replica.host->program_threads.size()));
+  const runtime::strand_scope scope(runtime::strand_of_group(name, runtime::strands_of(system_)));
   absl::StatusOr<raft> node;
   try {
     node = start_node_of(record, joins);

@@ -126,7 +126,7 @@ void channel::on_data(const caf::io::new_data_msg& m) {
   // Hosts with as many strands have the same groups in each.
   if (was_greeting && stage_ == stage::open && accepted_ && strand_ != 0 && !caf_sends_) {
     move_to_strand(strand_, socket_);
-    send(this, wake{});
+    send(this, wake{});  // the move waits for a message
   }
 }
 

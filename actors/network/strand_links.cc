@@ -19,6 +19,11 @@ class strand_links final : public compat::proxy {
   strand_links(caf::actor_config& config, peer_actor first, spawner spawn)
       : compat::proxy(config), first_(std::move(first)), spawn_(std::move(spawn)) {}
 
+  void kill_proxy(compat::context* where, caf::error reason) override {
+    close({nullptr, caf::exit_reason::user_shutdown});
+    compat::proxy::kill_proxy(where, std::move(reason));
+  }
+
   // The last handle of an actor runs its destructor, so it is dropped without the lock.
   void close(const caf::exit_msg& why) {
     for (auto& strand : strands_) {
@@ -63,16 +68,9 @@ peer_actor link_for_each_strand(caf::actor_system& system,
                                 std::function<peer_actor(peer_actor first)> spawn) {
   const runtime::strand_scope scope(0);
   const auto first = spawn({});
-  auto all = caf::actor_cast<peer_actor>(
-      compat::make_proxy<strand_links>(system, first, std::move(spawn)));
-  first->attach_functor([address = all.address()](const caf::error& reason) {
-    if (const auto running = caf::actor_cast<caf::actor>(address)) {
-      auto* links = static_cast<strand_links*>(caf::actor_cast<caf::abstract_actor*>(running));
-      links->close({nullptr, caf::exit_reason::user_shutdown});
-      links->kill_proxy(nullptr, reason);
-    }
-  });
-  return all;
+  const auto all = compat::make_proxy<strand_links>(system, first, std::move(spawn));
+  compat::end_with(all, first);
+  return caf::actor_cast<peer_actor>(all);
 }
 
 }  // namespace troupe

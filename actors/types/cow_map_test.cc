@@ -54,20 +54,25 @@ TEST(cow_map_test, visit_below_goes_backward_until_it_is_stopped) {
   EXPECT_EQ(expected, -1);
 }
 
-TEST(cow_map_test, last_below_finds_the_entry_before_any_key) {
+TEST(cow_map_test, visit_below_begins_at_the_entry_before_any_key) {
   std::mt19937 rng(1);  // NOLINT(bugprone-random-generator-seed): the same run each time
   tested_map map;
   model_map model;
-  EXPECT_EQ(map.last_below(0), map.end());
+  const auto last_below = [&](int key) {
+    int found = -1;
+    map.visit_below(key, [&](const auto& entry) {
+      found = entry.first;
+      return false;
+    });
+    return found;
+  };
+  EXPECT_EQ(last_below(0), -1);
   // After erasures, the entry may be several leaves before the place of the key.
   for (const unsigned growth : {90, 0, 0, 0}) {
     for (int i = 0; i < 15'000; ++i) ASSERT_NO_FATAL_FAILURE(change_both(rng, growth, map, model));
     for (int key = -1; key <= 10'000; ++key) {
-      const auto found = map.last_below(key);
       const auto above = model.lower_bound(key);
-      ASSERT_EQ(found == map.end() ? -1 : found->first,
-                above == model.begin() ? -1 : std::prev(above)->first)
-          << key;
+      ASSERT_EQ(last_below(key), above == model.begin() ? -1 : std::prev(above)->first) << key;
     }
   }
 }

@@ -75,14 +75,9 @@ class key_router final : public compat::proxy, public front_proxy {
   };
 
   static caf::actor start(const parts& p) {
-    auto router =
-        caf::actor_cast<caf::actor>(compat::make_proxy<key_router>(p.front.home_system(), p));
-    p.front->attach_functor([address = router.address()](const caf::error& reason) {
-      if (const auto running = caf::actor_cast<caf::actor>(address))
-        static_cast<key_router*>(caf::actor_cast<caf::abstract_actor*>(running))
-            ->kill_proxy(nullptr, reason);
-    });
-    return router;
+    const auto router = compat::make_proxy<key_router>(p.front.home_system(), p);
+    compat::end_with(router, p.front);
+    return caf::actor_cast<caf::actor>(router);
   }
 
   key_router(caf::actor_config& config, parts p) : proxy(config), parts_(std::move(p)) {}

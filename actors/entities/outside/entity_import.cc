@@ -1,9 +1,11 @@
 #include "actors/entities/outside/entity_import.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "actors/programs/handler.h"
 #include "actors/protocol/recorder/machine_activity.h"
 #include "actors/runtime/compat/errors.h"
@@ -56,17 +58,16 @@ template <class T>
 absl::StatusOr<T> read_members(const json& object, std::initializer_list<std::string_view> others) {
   static const auto* const type =
       new codec::schema(codec::schema::parse(codec::description_of<T>().schema).value());
-  const auto is_known = [&](const json& member) {
-    const auto name = member.name().text;
-    return std::ranges::contains(others, name) ||
-           std::ranges::contains(type->root().parts, name, &codec::schema::part::name);
-  };
+  std::vector<std::string_view> known(
+      std::from_range, type->root().parts | std::views::transform(&codec::schema::part::name));
+  known.append_range(others);
   TROUPE_TRY_LET(const auto bytes,
                  codec::from_parsed_json(*type, object, {.ignores_unknown_fields = true}));
   for (const auto& member : object)
-    if (!is_known(member))
+    if (!std::ranges::contains(known, member.name().text))
       return wrong_line(codec::printable_name(std::string(member.name().text)),
-                        ": there is no such field");
+                        ": there is no such field, only ",
+                        absl::StrJoin(known, ", ", absl::StreamFormatter()));
   return codec::decode<T>(bytes).value();
 }
 

@@ -43,8 +43,12 @@ class fake_disk final : public record_disk {
     absl::StatusOr<std::optional<record_database::record>> next() override {
       if (disk_.fails()) return failure();
       ++disk_.records_read;
-      const auto r =
-          rest_.is_backward ? records_.last_below(rest_.before) : records_.lower_bound(rest_.from);
+      auto r = rest_.is_backward ? records_.end() : records_.lower_bound(rest_.from);
+      if (rest_.is_backward)
+        records_.visit_below(rest_.before, [&](const auto& last) {
+          r = records_.find(last.first);
+          return false;
+        });
       if (r == records_.end() || r->first < rest_.from || r->first >= rest_.before)
         return std::nullopt;
       if (rest_.is_backward)

@@ -8,7 +8,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -27,6 +26,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/entities/store/tombstone_compactor.h"
 #include "actors/entities_on_disk.h"
+#include "storage/env/process_limits.h"
 #include "storage/rocksdb/rocksdb_eraser.h"
 #include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_reads.h"
@@ -210,8 +210,7 @@ class rocksdb_disk final : public record_disk {
     o.sst_partitioner_factory = rocksdb::NewSstPartitionerFixedPrefixFactory(map_prefix_bytes);
     // The sync of a whole file would hold up those of the log.
     o.bytes_per_sync = 1 << 20;
-    o.max_background_jobs =
-        static_cast<int>(std::clamp(std::thread::hardware_concurrency(), 2U, 8U));
+    o.max_background_jobs = static_cast<int>(std::clamp<size_t>(cores_of_process(), 2, 8));
     o.max_open_files = 64;
     o.table_cache_numshardbits = 0;
     o.avoid_flush_during_shutdown = true;

@@ -46,4 +46,13 @@ caf::strong_actor_ptr make_proxy(caf::actor_system& system, Argument... argument
                                                        &system, config, std::move(arguments)...);
 }
 
+// Ends a proxy of make_proxy when `actor` exits, and does not keep the proxy alive until then.
+template <class Handle>
+void end_with(const caf::strong_actor_ptr& proxy, const Handle& actor) {
+  actor->attach_functor([weak = caf::weak_actor_ptr(proxy.get())](const caf::error& reason) {
+    if (const auto running = weak.lock())
+      static_cast<caf::actor_proxy*>(running->get())->kill_proxy(nullptr, reason);
+  });
+}
+
 }  // namespace troupe::compat

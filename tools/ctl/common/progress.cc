@@ -24,14 +24,18 @@ progress::progress(std::string what, in_logs style)
     : what_(std::move(what)), style_(style), terminal_(::isatty(STDERR_FILENO) != 0) {}
 
 void progress::show(uint64_t bytes, uint64_t size) {
-  const auto text = what_ + ' ' + amount_text(bytes, size, terminal_);
   const auto now = std::chrono::steady_clock::now();
-  if (terminal_) {
-    if (std::exchange(bar_, text) != text) std::cerr << '\r' + text;
-  } else if (style_ == in_logs::lines && now - last_line_ >= std::chrono::seconds(2)) {
-    last_line_ = now;
+  const bool is_due =
+      terminal_
+          ? bar_.empty() || bytes == size || now - last_shown_ >= std::chrono::milliseconds(50)
+          : style_ == in_logs::lines && now - last_shown_ >= std::chrono::seconds(2);
+  if (!is_due) return;
+  last_shown_ = now;
+  const auto text = what_ + ' ' + amount_text(bytes, size, terminal_);
+  if (!terminal_)
     std::cerr << text + '\n';
-  }
+  else if (std::exchange(bar_, text) != text)
+    std::cerr << '\r' + text;
 }
 
 void progress::finish() {

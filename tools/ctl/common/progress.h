@@ -16,7 +16,7 @@ class progress {
   explicit progress(std::string what, in_logs style = in_logs::silent);
   ~progress() { finish(); }
 
-  // `size` is 0 when it is unknown.
+  // `size` is 0 when it is unknown. It is cheap enough to call for each line of a file.
   void show(uint64_t bytes, uint64_t size);
   // Ends the line of the bar, so that something else can be printed.
   void finish();
@@ -25,7 +25,7 @@ class progress {
   const std::string what_;
   const in_logs style_;
   const bool terminal_;
-  std::chrono::steady_clock::time_point last_line_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point last_shown_ = std::chrono::steady_clock::now();
   std::string bar_;  // as it is shown
 };
 

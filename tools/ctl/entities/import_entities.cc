@@ -56,9 +56,7 @@ class import_pass {
       const auto line = storage::trim_spaces(absl::StripPrefix(
           {buffer.get(), static_cast<size_t>(in->gcount()) - (in->eof() ? 0 : 1)}, "\xef\xbb\xbf"));
       if (!line.empty()) TROUPE_TRY(add(number, std::string(line)));
-      constexpr uint64_t step = 16 << 10;  // a text for each short line would cost as much as it
-      const auto before = std::exchange(bytes, bytes + in->gcount());
-      if (before == 0 || before / step != bytes / step || bytes == size) shown.show(bytes, size);
+      shown.show(bytes += in->gcount(), size);
     }
     if (!in->eof()) return error_in_line(number, "it has more than 16 MiB, or cannot be read");
     for (size_t shard = 0; shard < batches_.size(); ++shard) TROUPE_TRY(send(shard));

@@ -84,14 +84,15 @@ void other_groups::transfer_a_leadership() {
 void other_groups::begin_a_burst() {
   const auto chosen = any_group();
   if (chosen.is_removed) return;
-  for (auto left = chance_.between(1, 3); left > 0; --left) start_client(*chosen.of);
+  for (auto left = chance_.between(1, 3); left > 0; --left)
+    start_client(*chosen.of, scenario_.slowest());
 }
 
 void other_groups::end_some_bursts() {
   for (auto& stopped : stopped_) stopped = stopped || chance_.chance(0.2);
 }
 
-void other_groups::start_client(group& g) {
+void other_groups::start_client(group& g, duration slowest_sync) {
   client_options o;
   o.stopped = &stopped_.emplace_back(false);
   o.number = stopped_.size();
@@ -99,7 +100,7 @@ void other_groups::start_client(group& g) {
   o.truth = &g.truth;
   o.most_open = scenario_.most_open;
   o.think_max = scenario_.think_max;
-  o.patience = scenario_.syncs_per_request * scenario_.slowest();
+  o.patience = scenario_.syncs_per_request * slowest_sync;
   o.padding_max = scenario_.padding_max;
   o.reads = scenario_.reads;
   for (const auto id : hosts_) o.links.emplace(id, cluster_.door(g, id));
@@ -142,7 +143,8 @@ void other_groups::await_rest() {
   }
   for (auto* g : live_groups()) {
     at_rest_[g] = g->truth.count();
-    start_client(*g);
+    // A request to a host that is lost for good takes its whole deadline.
+    start_client(*g, slowest_disk_at_rest);
   }
   await_service();
 }

@@ -60,7 +60,7 @@ class other_groups {
   void transfer_a_leadership();
   void begin_a_burst();
   void end_some_bursts();
-  void start_client(group& g);
+  void start_client(group& g, duration slowest_sync);
   std::vector<group*> live_groups() const;
   std::string why_restless() const;
   void await_rest();

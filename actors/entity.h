@@ -35,9 +35,9 @@
 
 namespace troupe {
 
-// Takes `(std::string key, message)` for each of the `messages` of `E`, `list_entities`, and with a
-// `feed_retention` also `read_changes`. Requests take effect exactly once, and those of one sender
-// for one key in their order.
+// Takes `(std::string key, message)` for each of the `messages` of `E`, `list_entities`, with a
+// `feed_retention` also `read_changes`, and for a workflow `list_runs`. Requests take effect
+// exactly once, and those of one sender for one key in their order.
 template <class E>
 using entity_handle = typename entity_detail::handle_description<E>::handle;
 

@@ -15,6 +15,9 @@
 
 namespace troupe {
 
+template <class W, class M>
+struct start_and_send;
+
 // Cheap to copy, and thread safe. Calls take effect exactly once, and those of a client and its
 // copies for one key in their order. They wait for their shard and its leader.
 template <class E>
@@ -42,6 +45,22 @@ class entity_client {
   [[nodiscard]] auto operator[](std::string key) const {
     return reflection_hooks::caller_of<E, messages_of<E>>(
         [self = *this, key = std::move(key)](auto m) { return self.call(key, std::move(m)); });
+  }
+
+  // These two are for a workflow. The object of the first has the messages that `may_start_run`.
+  template <entity_detail::is_workflow Run = E>
+  [[nodiscard]] auto start_and(std::string key, typename Run::workflow_input input) const {
+    return reflection_hooks::caller_of<E, messages_of<E>>(
+        [self = *this, key = std::move(key), input = std::move(input)]<class M>(M message) {
+          using both = start_and_send<typename Run::workflow_input, M>;
+          static_assert(messages_of<E>::template has<both>, "this message needs `may_start_run`");
+          return self.call(key, both{input, std::move(message)});
+        });
+  }
+  template <entity_detail::is_workflow Run = E>
+  pending_call<run_page> list_runs(const troupe::list_runs& what = {}) const {
+    return pending_call<run_page>(
+        route_.send(what, entity_detail::query_for_runs(log_name_of<Run>(), what)));
   }
 
   // A client for one write. Within the `idempotency_window`, a write with the same key gets the
@@ -86,6 +105,7 @@ class entity_client {
   [[gnu::cold]] static const actor_description& describe(types<Ms...> /*all*/) {
     description_builder b(entity_detail::kind_of_shards(entity_detail::shard_count<E>()));
     (add_request<Ms>(b), ...);
+    if constexpr (entity_detail::is_workflow<E>) b.add_kind(entity_detail::run_listing_kind<E>());
     b.fields().logs_outcomes = true;
     return b.fields();
   }

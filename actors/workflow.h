@@ -79,6 +79,18 @@ constexpr version_range versions_of_workflow() {
   return {};
 }
 
+template <class M>
+concept may_start_run = requires {
+  requires M::may_start_run;
+};
+
+// Those of `Ms` that are among `Chosen` and may start a run, each with the input.
+template <class W, class Chosen, class... Ms>
+auto starting_messages(types<Ms...> /*all*/)
+    -> decltype((types<>() + ... +
+                 std::conditional_t<may_start_run<Ms> && Chosen::template has<Ms>,
+                                    types<start_and_send<W, Ms>>, types<>>()));
+
 }  // namespace entity_detail
 
 // This overload only says in one error that the struct of a workflow is no entity.
@@ -91,7 +103,7 @@ requires(entity_detail::has_function<Es> ||
 }
 
 // The entity that has the runs of `W`, one for each key. Its handle takes a `W`, which starts or
-// joins a run; workflow_result; cancel_workflow; and the `messages` of `W`.
+// joins a run; the messages of workflow_messages.h; and the `messages` of `W`.
 template <class W>
 struct workflow {
   using workflow_input = W;
@@ -100,9 +112,23 @@ struct workflow {
       std::conditional_t<std::is_void_v<result_type>, std::monostate, result_type>;
   using effects = entity_effects<workflow>;
 
-  using messages = decltype(types<W, workflow_result, cancel_workflow, entity_detail::run_ended>() +
-                            entity_detail::messages_of_workflow<W>());
-  using public_messages = decltype(public_messages_of<W>());
+  using result_read = workflow_result;
+
+ private:
+  using own_messages = decltype(entity_detail::messages_of_workflow<W>());
+  using own_public = decltype(public_messages_of<W>());
+  template <class Chosen>
+  using starts_with = decltype(entity_detail::starting_messages<W, Chosen>(own_messages()));
+
+ public:
+  using messages = decltype(types<W, workflow_result, cancel_workflow, retry_workflow,
+                                  erase_workflow, entity_detail::run_ended>() +
+                            std::conditional_t<entity_detail::has_progress<W>,
+                                               types<workflow_progress>, types<>>() +
+                            own_messages() + starts_with<own_messages>());
+  using public_messages =
+      decltype(own_public() +
+               starts_with<std::conditional_t<own_public::template has<W>, own_public, types<>>>());
   using timers = types<entity_detail::workflow_timer>;
   using tasks = decltype(tasks_of<W>());
   using rows = types<entity_detail::journal_page, entity_detail::journal_answer,
@@ -133,9 +159,27 @@ struct workflow {
   static caf::expected<void> on(const cancel_workflow& m, effects& fx) {
     return cancel_run(entity_detail::write_of(fx), type(), m);
   }
+  static caf::expected<void> on(const retry_workflow& /*m*/, effects& fx) {
+    return retry_run(entity_detail::write_of(fx), type());
+  }
+  static caf::expected<void> on(const erase_workflow& /*m*/, effects& fx) {
+    return erase_run(entity_detail::write_of(fx), type());
+  }
+  template <std::same_as<workflow_progress> M, class Progress = entity_detail::progress_of<W>>
+  caf::expected<std::optional<Progress>> on(const M& /*m*/, const entity_context& context) const {
+    const auto bytes =
+        progress_of_run(entity_detail::write_of(context), codec::description_of<Progress>());
+    if (!bytes) return bytes.error();
+    return *bytes ? codec::decode_stored<Progress>(**bytes) : std::nullopt;
+  }
   template <class M>
-  requires(decltype(entity_detail::messages_of_workflow<W>())::template has<M>)
-      caf::expected<void> on(const M& /*m*/, effects& fx) {
+  static caf::expected<void> on(const start_and_send<W, M>& m, effects& fx) {
+    return start_run_with(
+        entity_detail::write_of(fx), type(), codec::encode(m.input),
+        {id_of<M>(), codec::description_of<M>().schema, codec::encode(m.message)});
+  }
+  template <class M>
+  requires(own_messages::template has<M>) caf::expected<void> on(const M& /*m*/, effects& fx) {
     return give_message_to_run(entity_detail::write_of(fx), type(), id_of<M>(),
                                codec::description_of<M>().schema);
   }

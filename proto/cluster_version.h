@@ -25,6 +25,7 @@ enum class cluster_version : uint16_t {
   served_time = 7,     // windows and retentions leave out the time of an outage
   held_imports = 7,    // an import holds the timers and tasks, as a restore does
   large_runs = 7,      // a run keeps large values in rows, and tells its waiters which input it has
+  expiry = 7,          // a shard notes the ages of the entities that expire
 
   // That of the last release, which every member supports. A leader logs at least this version
   // before its first command.

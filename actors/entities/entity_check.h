@@ -46,7 +46,7 @@ void check_entity_handler() {
 // `Es` are all entities of the shard.
 template <class E, class... Es, class... Handled>
 void check_entity(types<Handled...> /*all*/) {
-  check_common_options<E, types<list_entities, read_changes>>();
+  check_common_options<E, types<list_entities, read_changes, list_runs>>();
   if constexpr (
       has_group_identity<E> || requires { &E::begin_snapshot; } || requires { &E::begin_digest; })
     report<option_of_actors, E>();

@@ -35,6 +35,23 @@ request_kind listing_kind() {
           .type = id_of<listing_of<E>>()};
 }
 
+// The query of a shard for the runs of the workflow with this name.
+std::string query_for_runs(const std::string& workflow, const list_runs& what);
+caf::message response_of_runs(const request_result& r);
+
+template <class E>
+request_kind run_listing_kind() {
+  return {
+      .matches = [](const compat::content& m) { return m.match_elements<uint64_t, list_runs>(); },
+      .is_read = true,
+      .encode =
+          [](const compat::content& m, std::string& /*scratch*/, frames& out) {
+            out.add(query_for_runs(log_name_of<E>(), m.get_as<list_runs>(1)));
+            return std::optional<uint64_t>(0);
+          },
+      .respond = response_of_runs};
+}
+
 template <class E, class Messages = messages_of<E>>
 class handle_description;
 
@@ -45,9 +62,10 @@ class handle_description<E, types<Ms...>> {
   using handle_with =
       caf::typed_actor<typename handler_of<E, Ms>::template signature_with<std::string>...,
                        replies_to<list_entities>::with<entity_keys>, More...>;
-  using handle =
-      std::conditional_t<has_feed<E>, handle_with<replies_to<read_changes>::with<changes<E>>>,
-                         handle_with<>>;
+  using handle = std::conditional_t<
+      has_feed<E>, handle_with<replies_to<read_changes>::with<changes<E>>>,
+      std::conditional_t<is_workflow<E>, handle_with<replies_to<list_runs>::with<run_page>>,
+                         handle_with<>>>;
 
   static const actor_description& get() {
     static const auto& made = make();
@@ -63,6 +81,7 @@ class handle_description<E, types<Ms...>> {
      ...);
     b.add_request(described_type::of<listing_of<E>>(), codec::description_of<entity_keys>(),
                   listing_kind<E>());
+    if constexpr (is_workflow<E>) b.add_kind(run_listing_kind<E>());
     if constexpr (has_feed<E>) {
       b.add_kind(change_query_kind());
       b.fields().extension = feed_type::of<E>();

@@ -57,7 +57,7 @@ std::string local_shard::read(const std::string& entry) {
 
 std::string local_shard::ask(const std::string& entry,
                              const std::optional<std::string>& idempotency_key) {
-  const bool is_read = program_.types.is_read.at(type_of_entry(entry));
+  const bool is_read = own_entry_in(entry) || program_.types.is_read.at(type_of_entry(entry));
   const auto sent = idempotency_key && !is_read
                         ? idempotent_commands(program_.types).with_key(entry, *idempotency_key)
                         : entry;

@@ -23,7 +23,8 @@ class local_shard {
   // Both return the entry's result.
   std::string write(const std::string& entry);
   std::string read(const std::string& entry);
-  // Reads or writes, as the entry's handler does, and then delivers the calls.
+  // Reads or writes, as the entry's handler does, and then delivers the calls. An entry of the
+  // library must be a query.
   std::string ask(const std::string& entry, const std::optional<std::string>& idempotency_key = {});
   // Delivers calls and responses until none is left. Throws std::runtime_error if they never end.
   void deliver_calls();

@@ -62,17 +62,6 @@ class outages_test : public outcomes_test {
     }
     write_all({});
   }
-  // An idle leader writes the batches that its machine asks for. Returns their number.
-  int serve(uint64_t ms) {
-    const auto end = now_ + ms;
-    int batches = 0;
-    for (; leader_->due() && leader_->due() <= end; ++batches) {
-      now_ = std::max(now_, leader_->due());
-      write_all({});
-    }
-    now_ = end;
-    return batches;
-  }
   void suffer(outage what, uint64_t ms) {
     if (what == outage::freeze) {
       write(bytes_of({for_shard(shard_request::freeze, 1)}));

@@ -153,6 +153,17 @@ class outcomes_test : public testing::Test {
     now_ += ms;
     while (leader_->due() && leader_->due() <= now_) write_all({});
   }
+  // The same without an outage: the leader evaluates whenever work is due. Returns how often.
+  int serve(uint64_t ms) {
+    const auto end = now_ + ms;
+    int batches = 0;
+    for (; leader_->due() && leader_->due() <= end; ++batches) {
+      now_ = std::max(now_, leader_->due());
+      write_all({});
+    }
+    now_ = end;
+    return batches;
+  }
   std::string query(const std::string& entry) {
     frames results;
     follower_->query(entry, results);

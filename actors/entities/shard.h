@@ -34,20 +34,22 @@ E decode_state(std::string_view bytes) {
 }
 
 template <class E>
-concept is_workflow = requires {
-  typename E::workflow_input;
-};
-
-template <class E>
 [[gnu::cold]] std::optional<public_collection> describe_collection() {
   using listed = decltype(public_messages_of<E>());
   constexpr bool has_listing = listed::template has<list_entities>;
   constexpr bool has_changes = listed::template has<read_changes>;
   static_assert(!has_changes || has_feed<E>, "a public `read_changes` needs a `feed_retention`");
-  if constexpr (has_listing || has_changes) {
+  constexpr bool has_runs = listed::template has<list_runs>;
+  static_assert(!has_runs || is_workflow<E>,
+                "only a workflow has `list_runs`: use `list_entities`");
+  if constexpr (has_listing || has_changes || has_runs) {
     public_collection made{{names_of<E>(), {}, false, has_times_as_text<E>},
                            {listing_kind<E>(), change_query_kind()}};
     if constexpr (has_listing) made.form.message_names.emplace_back("list_entities");
+    if constexpr (has_runs) {
+      made.form.message_names.emplace_back("list_runs");
+      made.kinds.push_back(run_listing_kind<E>());
+    }
     if constexpr (has_changes) {
       made.form.message_names.emplace_back("read_changes");
       made.feed = feed_type::encoding<E>();
@@ -84,6 +86,7 @@ template <class E>
 [[gnu::cold]] entity_type describe_entity() {
   auto t = describe_stored<E>(log_name_of<E>());
   t.is_workflow = is_workflow<E>;
+  if constexpr (is_workflow<E>) t.reports_progress = has_progress<typename E::workflow_input>;
   t.collection = describe_collection<E>();
   if constexpr (is_retired_type<E>) t.retired_listing = id_of<listing_of<E>>();
   if constexpr (requires { E::versions; }) {
@@ -94,6 +97,11 @@ template <class E>
     static_assert(E::feed_retention >= std::chrono::seconds(1),
                   "feed_retention is at least a second");
     t.feed_retention_ms = timer_delay::of(E::feed_retention).ms;
+  }
+  if constexpr (requires { E::erase_after_last_write; }) {
+    static_assert(E::erase_after_last_write >= std::chrono::seconds(1),
+                  "erase_after_last_write is at least a second");
+    t.lifetime_ms = timer_delay::of(E::erase_after_last_write).ms;
   }
   t.new_state = []() -> const std::string& {
     static const auto bytes = encode_state(E{});
@@ -255,7 +263,7 @@ class shard {
       if constexpr (std::same_as<M, typename E::workflow_input>)
         return b.add_if_public<E, M, typename E::stored_result, request_to<E, M>>(
             E::id_of_result_read(), {"run"});
-      else if constexpr (handler_of<E, M>::is_read)
+      else if constexpr (std::same_as<M, typename E::result_read>)
         return b.add_if_public<E, M, Result, request_to<E, M>>(E::id_of_result_read());
     }
     b.add_if_public<E, M, Result, request_to<E, M>>();

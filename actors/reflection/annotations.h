@@ -28,6 +28,7 @@ enum class mark : uint8_t {
   transient,
   removed,
   variable_initial_value,
+  starts_run,
 };
 }  // namespace reflection_detail
 
@@ -43,6 +44,7 @@ inline constexpr auto timer_handler = reflection_detail::mark::timer;
 // For a method. Each does what the member of that name does in a message struct.
 inline constexpr auto allows_missing_fields = reflection_detail::mark::missing_fields;
 inline constexpr auto ignores_unknown_fields = reflection_detail::mark::unknown_fields;
+inline constexpr auto may_start_run = reflection_detail::mark::starts_run;
 struct since_version {
   uint64_t number;
 };
@@ -129,7 +131,7 @@ consteval std::string_view why_misplaced(info x) {
   using enum mark;
   const bool is_parameter = is_function_parameter(x);
   const auto allowed = is_type(x)       ? std::vector{http_api, stored, strong_id}
-                       : is_function(x) ? std::vector{http_api, timer, retired, missing_fields, unknown_fields}
+                       : is_function(x) ? std::vector{http_api, timer, retired, missing_fields, unknown_fields, starts_run}
                        : is_parameter   ? std::vector{required, optional, removed}
                                         : std::vector{required, optional, removed, transient, variable_initial_value};
   bool fits = (is_parameter || default_of(x) == info()) &&

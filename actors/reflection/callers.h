@@ -56,7 +56,7 @@ struct method_call : [:shorter_call(^^Send, Function, sizeof...(Arguments)):] {
   }
 };
 
-// The start, the result and the cancellation of a run.
+// A message that every workflow takes.
 template <class Send, class Message>
 struct struct_call {
   decltype(auto) operator()(Message m = {}) const { return (*send)(std::move(m)); }
@@ -105,6 +105,9 @@ struct method_calls {
       add("start", substitute(^^struct_call, {^^Send, owner}));
       add("result", ^^struct_call<Send, workflow_result>);
       add("cancel", ^^struct_call<Send, cancel_workflow>);
+      add("retry", ^^struct_call<Send, retry_workflow>);
+      add("erase", ^^struct_call<Send, erase_workflow>);
+      add("progress", ^^struct_call<Send, workflow_progress>);
       names.push_back("run");
     }
     const std::vector<info> sent{dealias(^^Messages)...};

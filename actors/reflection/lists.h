@@ -8,7 +8,10 @@
 namespace troupe {
 
 struct workflow_result;
+struct workflow_progress;
 struct cancel_workflow;
+struct retry_workflow;
+struct erase_workflow;
 
 namespace reflection_detail {
 
@@ -83,7 +86,7 @@ consteval std::string why_no_handler(info f, const std::vector<info>& all) {
 }
 
 consteval std::string_view why_no_message_of_run(info f) {
-  constexpr std::array<std::string_view, 4> taken{"on", "start", "result", "cancel"};
+  constexpr std::array<std::string_view, 7> taken{"on", "start", "result", "progress", "cancel", "retry", "erase"};
   if (std::ranges::contains(taken, identifier_of(f))) return "has a name that every workflow needs: rename it";
   if (!is_const(f) || given_type_of(f) != ^^void || has(f, mark::timer))
     return "is a message of a workflow, so it must be `const`, and can only return something to `run`";
@@ -105,6 +108,7 @@ consteval std::string mistake_in_methods(info type, const std::vector<info>& all
   for (const info f : all) {
     if (const auto why = why_no_handler(f, all); !why.empty()) return about(f, why);
     if (const auto why = run != info() ? why_no_message_of_run(f) : ""; !why.empty()) return about(f, why);
+    if (run == info() && has(f, mark::starts_run)) return about(f, "is no message of a workflow, so it can start no run");
   }
   for (const info m : members_of(type, any_access))
     if (is_function(m) && has_identifier(m) && (m == run || identifier_of(m) == "on") && describes_message(m))
@@ -191,7 +195,8 @@ constexpr auto listed_public_messages() {
   if constexpr (requires { requires is_type_list<typename T::public_messages>; }) {
     using listed = T::public_messages;
     if constexpr (has(^^T, mark::http_api) &&
-                  listed::size > 0UZ + listed::template has<list_entities> + listed::template has<read_changes>)
+                  listed::size > 0UZ + listed::template has<list_entities> + listed::template has<read_changes> +
+                                     listed::template has<list_runs>)
       static_assert(codec::refuse<list_beside_annotation<T>>);
     return listed();
   } else {
@@ -203,7 +208,8 @@ template <class T>
 constexpr auto public_messages_of_run() {
   constexpr info run = function_of_workflow(^^T);
   if constexpr (run != info() && has(^^T, mark::http_api))
-    return types<T, workflow_result, cancel_workflow>();
+    return types<T, workflow_result, cancel_workflow, retry_workflow, erase_workflow>() +
+           std::conditional_t<entity_detail::has_progress<T>, types<workflow_progress>, types<>>();
   else if constexpr (run != info() && is_function(run) && has(run, mark::http_api))
     return types<T, workflow_result>();
   else

@@ -62,6 +62,7 @@ template <info Function>
 struct method : arguments<Function>::type {
   static constexpr bool allows_missing_fields = has(Function, mark::missing_fields);
   static constexpr bool ignores_unknown_fields = has(Function, mark::unknown_fields);
+  static constexpr bool may_start_run = has(Function, mark::starts_run);
   static constexpr bool troupe_is_retired = has(Function, mark::retired);
   static constexpr uint64_t since_version = first_version_of(Function);
 

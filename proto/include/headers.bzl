@@ -32,6 +32,7 @@ PUBLIC_HEADERS = [
     "actors/entities/program/keys.h",
     "actors/entities/program/outcome.h",
     "actors/entities/program/row_keys.h",
+    "actors/entities/program/run_listing.h",
     "actors/entities/program/shard_messages.h",
     "actors/entities/program/shard_program.h",
     "actors/entities/replica/agenda_index.h",

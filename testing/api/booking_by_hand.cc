@@ -1,4 +1,5 @@
-// The guide's booking.h of release 0.7.0, with its main: the twin of tools/examples/booking.
+// The guide's booking.h in the style of release 0.7.0, with its main: the twin of
+// tools/examples/booking.
 #include <troupe/actors/workflow.h>
 
 struct reserve {
@@ -27,7 +28,8 @@ struct booking {
   using messages = troupe::types<confirm>;
   using tasks = troupe::types<print_tickets>;
   using public_messages =
-      troupe::types<booking, confirm, troupe::workflow_result, troupe::cancel_workflow>;
+      troupe::types<booking, confirm, troupe::workflow_result, troupe::cancel_workflow,
+                    troupe::retry_workflow, troupe::erase_workflow, troupe::list_runs>;
   std::string title;
   uint32_t seats = 0;
 

@@ -30,6 +30,7 @@ struct act {
   }
 };
 struct view {};
+struct forget {};
 struct note {
   std::string text;
   friend auto inspect(auto& f, note& n) { return TROUPE_FIELDS(f, n.text); }
@@ -38,7 +39,7 @@ struct note {
 // The acts of one run: of its calls as an entity, and of its tasks at the worker.
 struct record {
   static constexpr size_t shard_count = 2;
-  using messages = troupe::types<act, view>;
+  using messages = troupe::types<act, view, forget>;
   std::set<uint32_t> standing, undone;
   bool has_late_act = false;
 
@@ -57,6 +58,7 @@ struct record {
     add(a);
     return std::string(a.answer_bytes, 'a');  // NOLINT(*-braced-init-list): two characters
   }
+  void on(const forget& /*m*/) { *this = {}; }
   record on(const view& /*m*/) const { return *this; }
   friend auto inspect(auto& f, record& r) {
     return TROUPE_FIELDS(f, r.standing, r.undone, r.has_late_act);
@@ -131,7 +133,7 @@ class author {
   }
 
   void add_part() {
-    switch (chance_.below(8)) {
+    switch (chance_.below(9)) {
       case 0:
         begin();
         break;
@@ -153,6 +155,9 @@ class author {
       case 5:
         w_.undo();
         break;
+      case 6:
+        begin().cancel();
+        break;
       default:
         begin().get();
     }
@@ -168,4 +173,5 @@ inline std::string saga::run(troupe::flow<saga>& w) const { return author(w, *th
 
 }  // namespace sagas
 
-TROUPE_MESSAGE_TYPES(470, sagas::act, sagas::view, sagas::note, sagas::record, sagas::saga);
+TROUPE_MESSAGE_TYPES(470, sagas::act, sagas::view, sagas::note, sagas::record, sagas::saga,
+                     sagas::forget);

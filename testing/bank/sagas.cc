@@ -1,5 +1,6 @@
 #include "testing/bank/sagas.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -113,22 +114,28 @@ class saga_callers final : public actor_guests {
     });
   }
 
-  // A value may be too large, and a run may have ended.
+  // A value may be too large, and a run may have ended or be erased.
   template <class M>
   void send_write(
       const std::string& key, const M& m,
       const std::function<void(bool is_taken)>& then = [](bool /*is_taken*/) {}) {
     const auto on_error = [=, this, present = presence()](const caf::error& e) {
       if (!*present) return;
-      if (e == raft_errc::read_only || e == raft_errc::not_ready)
+      if (e == raft_errc::read_only || e == raft_errc::not_ready || e == raft_errc::busy)
         return call_after(milliseconds(100), [=, this] { send_write(key, m, then); });
-      if (http_status_in(e) != 413 && (http_status_in(e) != 409 || std::same_as<M, sagas::saga>))
+      const auto status = http_status_in(e);
+      const bool needs_open_run = std::same_as<M, cancel_workflow> || std::same_as<M, sagas::note>;
+      if (status != 413 && !(needs_open_run && (status == 404 || status == 409)) &&
+          !(std::same_as<M, retry_workflow> && status == 409 &&
+            !to_text(e).contains("only a failed")))
         complain("a caller got " + to_text(e));
       then(false);
     };
-    keep(system().spawn([=, to = caf::actor_cast<caf::actor>(runs_)](caf::event_based_actor* self) {
-      self->request(to, caf::infinite, key, m).then([then] { then(true); }, on_error);
-    }));
+    const auto& handle = std::same_as<M, sagas::forget> ? records_ : runs_;
+    keep(
+        system().spawn([=, to = caf::actor_cast<caf::actor>(handle)](caf::event_based_actor* self) {
+          self->request(to, caf::infinite, key, m).then([then] { then(true); }, on_error);
+        }));
   }
 
   void await_end(const std::string& key) {
@@ -151,11 +158,55 @@ class saga_callers final : public actor_guests {
   }
 
   void on_end(const std::string& key) {
-    --open_runs_;
     count_answer();
-    insist<sagas::record>(
-        records_, [=, this](const sagas::record& of_calls) { check(key, of_calls); }, key,
-        sagas::view{});
+    const auto on_record = [=, this](const sagas::record& of_calls) {
+      check(key, of_calls);
+      find_in_list(key, [=, this](std::optional<run_phase> phase) { repair(key, phase); });
+    };
+    insist<sagas::record>(records_, on_record, key, sagas::view{});
+  }
+
+  // The keys of its children and of later runs may begin with this one.
+  void find_in_list(const std::string& key,
+                    const std::function<void(std::optional<run_phase>)>& then,
+                    const std::string& after = {}) {
+    const auto on_page = [=, this](const run_page& page) {
+      const auto found = std::ranges::find(page.runs, key, &run_summary::key);
+      if (found != page.runs.end()) return then(found->phase);
+      return page.next ? find_in_list(key, then, *page.next) : then(std::nullopt);
+    };
+    insist<run_page>(runs_, on_page, list_runs{.prefix = key, .after = after, .limit = 3});
+  }
+
+  // Retries the run that has ended, erases it, or leaves it.
+  void repair(const std::string& key, std::optional<run_phase> phase) {
+    if (phase < run_phase::finished || (phase != run_phase::finished) != failed_.contains(key))
+      complain("the list disagrees with the result of the run " + key);
+    if (phase == run_phase::failed && !where().stopped && where().chance.chance(0.6))
+      return retry(key);
+    if (where().chance.chance(0.7)) return static_cast<void>(--open_runs_);
+    send_write(key, erase_workflow{}, [=, this](bool /*is_taken*/) {
+      find_in_list(key, [=, this](std::optional<run_phase> left) {
+        --open_runs_;
+        if (left) complain("the list still has the erased run " + key);
+      });
+    });
+  }
+
+  // The run and its children may act again after their undo steps.
+  void retry(const std::string& key) {
+    std::erase_if(tasks_, [&](const auto& of_run) {
+      const bool is_repeated = of_run.first == key || of_run.first.starts_with(key + "/");
+      if (is_repeated) check(of_run.first, of_run.second);
+      return is_repeated;
+    });
+    failed_.erase(key);
+    send_write(key, sagas::forget{}, [=, this](bool /*is_taken*/) {
+      send_write(key, retry_workflow{}, [=, this](bool is_taken) {
+        if (!is_taken) return static_cast<void>(--open_runs_);
+        await_end(key);
+      });
+    });
   }
 
   void check(const std::string& run, const sagas::record& acts) const {

@@ -2,7 +2,8 @@
 // each bound, their undo steps fail at times, and cancellations come at any moment.
 //
 // Whatever the faults are, each run ends. No step acts after its undo step, and a run that has
-// failed leaves no step in effect.
+// failed leaves no step in effect. That holds for a retry too, and the list of runs agrees with
+// their results and erasures.
 #pragma once
 
 #include <memory>

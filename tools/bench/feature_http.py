@@ -24,11 +24,12 @@ class Callers(contextlib.ExitStack):
             for number in range(KEYS)}
 
     def send(self, path: str, text: str | None = None,
-             headers: Callable[[str], dict[str, str]] = lambda key: {}) -> None:
+             headers: Callable[[str], dict[str, str]] = lambda key: {},
+             method: str = 'GET') -> None:
         """KEY in the path stands for the connection's."""
         body = None if text is None else json.dumps({'text': text}, ensure_ascii=False).encode()
         for key, connection in self.connections.items():
-            connection.request('POST' if body else 'GET', path.replace('KEY', key), body,
+            connection.request('POST' if body else method, path.replace('KEY', key), body,
                                headers(key))
 
     def responses(self) -> dict[str, http.client.HTTPResponse]:
@@ -38,8 +39,8 @@ class Callers(contextlib.ExitStack):
                 raise SystemExit(f'{response.status} {response.read()!r}')
         return found
 
-    def ask(self, path: str, text: str | None = None) -> set[bytes]:
-        self.send(path, text)
+    def ask(self, path: str, text: str | None = None, method: str = 'GET') -> set[bytes]:
+        self.send(path, text, method=method)
         return {response.read() for response in self.responses().values()}
 
 
@@ -66,11 +67,12 @@ def feed_streams(writers: Callers, readers: Callers, text: str, rounds: int) -> 
         stream.close()
 
 
-def read_pages(api: str, path: str, following: Callable[[Any], dict[str, str] | None]) -> None:
+def read_pages(api: str, path: str, following: Callable[[Any], dict[str, str] | None],
+               **fields: str) -> None:
     query: dict[str, str] | None = {}
     with contextlib.closing(http.client.HTTPConnection(api, timeout=120)) as connection:
         while query is not None:
-            connection.request('GET', f'{path}?{urllib.parse.urlencode(query)}')
+            connection.request('GET', f'{path}?{urllib.parse.urlencode(query | fields)}')
             query = following(json.load(connection.getresponse()))
 
 
@@ -78,6 +80,9 @@ def use(api: str, feature: str, prefix: str, rounds: int, text: str) -> None:
     if feature == 'listing':
         read_pages(api, '/box/list_entities',
                    lambda page: {'after': page['keys'][-1]} if page['has_more'] else None)
+    elif feature == 'runs':
+        read_pages(api, '/broken_job/list_runs',
+                   lambda page: {'after': page['next']} if page['next'] else None, limit='1000')
     elif feature == 'feed':
         read_pages(api, '/box/read_changes',
                    lambda page: None if page['is_caught_up'] else {'cursor': page['cursor']})
@@ -98,6 +103,8 @@ def send_rounds(callers: Callers, feature: str, rounds: int, text: str) -> None:
             callers.ask(f'/box/KEY-{number}/write', text)
         elif feature in ('read', 'scan'):
             callers.ask(f'/box/KEY/{feature}')
+        elif feature in ('retry', 'erase'):
+            callers.ask(f'/broken_job/KEY-{number}/{feature}', method='POST')
         elif feature == 'run':
             callers.ask(f'/job/KEY-{number}/run', text)
         else:

@@ -56,6 +56,13 @@ struct [[=troupe::http_api]] job {
   uint64_t run(troupe::flow<job>& w) const { return w.run<scale>().weigh(text).get(); }
 };
 
+struct [[=troupe::http_api]] broken_job {
+  using public_messages = troupe::types<troupe::list_runs>;
+  std::string text;
+
+  void run(troupe::flow<broken_job>& /*w*/) const { throw std::runtime_error("it is broken"); }
+};
+
 namespace {
 
 constexpr int keys = 64;  // as in features.py
@@ -90,6 +97,16 @@ struct client {
       await_all(begin_all([&](auto k) { return jobs[std::format("{}-{}", k, round)].start({text}); }));
       await_all(begin_all([&](auto k) { return jobs.with_wait(60s)[std::format("{}-{}", k, round)].result(); }));
     }
+  }
+  void use_broken_jobs(std::string_view feature) const {
+    const troupe::entity_client<troupe::workflow<broken_job>> jobs({address});
+    for (std::optional<std::string> next = ""; next && feature == "runs";)
+      next = jobs.list_runs({.after = *next, .limit = 1000}).get().value().next;
+    for (int round = 0; round < rounds && feature != "runs"; ++round)
+      await_all(begin_all([&](auto k) {
+        const auto run = jobs[std::format("{}-{}", k, round)];
+        return feature == "fail" ? run.start({text}) : feature == "retry" ? run.retry() : run.erase();
+      }));
   }
   void wake_waiters() const {
     for (int round = 0; round < rounds; ++round) {
@@ -141,6 +158,7 @@ struct client {
     if (feature == "timer") return repeat_and_await([&](auto k) { return boxes[k].set_timer(text); });
     if (feature == "task") return repeat_and_await([&](auto k) { return boxes[k].start_task(text); });
     if (feature == "run") return run_jobs();
+    if (feature == "fail" || feature == "runs" || feature == "retry" || feature == "erase") return use_broken_jobs(feature);
     if (feature == "waiter") return wake_waiters();
     expect(feature == "stream" || feature == "listing" || feature == "feed");
     use_handle(feature);
@@ -156,7 +174,7 @@ struct client {
 
 int main(int argc, char** argv) {
   if (argc != 6 || argv[1] != std::string_view("client"))
-    return troupe::serve<box, troupe::workflow<job>>(argc, argv, scale{});
+    return troupe::serve<box, troupe::workflow<job>, troupe::workflow<broken_job>>(argc, argv, scale{});
   client{argv[2], argv[4], std::stoi(argv[5])}.use(argv[3]);
   std::_Exit(0);
 }

@@ -29,6 +29,8 @@ REQUESTS = {'write': BOTH, 'read': (*BOTH, 'ctl'), 'row': BOTH, 'scan': BOTH, 'c
 # One host serves these. An operation is one entity, and either their number or their size grows.
 BULK = {'listing': (*BOTH, 'ctl'), 'feed': BOTH, 'export': ('ctl',), 'backup': ('ctl',),
         'import': ('ctl',), 'restore': ('ctl',)}
+# The same for failed runs.
+REPAIRS = {'runs': BOTH, 'retry': (*BOTH, 'ctl'), 'erase': (*BOTH, 'ctl')}
 WORDS = ['the', 'order', 'arrives', 'on', 'Tuesday,', '"quoted"', 'café', 'and\n', '42.50', 'too']
 prefixes = (f'k{number}' for number in itertools.count())
 
@@ -135,6 +137,18 @@ class Bench:
                 seconds['restore', 'ctl'] = cpu_with_children(pids) - before
         return {name: Cost(taken, rounds * KEYS, size) for name, taken in seconds.items()}
 
+    def repairs(self, rounds: int, size: int) -> dict[tuple[str, str], Cost]:
+        costs = {}
+        with self.one_host() as pids:
+            for interface in REPAIRS['erase']:
+                self.use('C++', 'fail', 'run', rounds, self.text(size))
+                for feature in (name for name, used in REPAIRS.items() if interface in used):
+                    work = partial(self.use, interface, feature, 'run', rounds, '')
+                    if interface == 'ctl':
+                        work = partial(self.ctl, '--yes', f'{feature}-runs', 'broken_job')
+                    costs[feature, interface] = Cost(cpu_of(pids, work), rounds * KEYS, size)
+        return costs
+
 
 def print_row(names: list[str], costs: list[Cost], by_number: bool = False) -> None:
     small, large, larger = (1e6 * cost.seconds / cost.operations for cost in costs)
@@ -146,8 +160,8 @@ def print_row(names: list[str], costs: list[Cost], by_number: bool = False) -> N
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('--seed', type=int, default=random.randrange(1000))
-    parser.add_argument('--features', nargs='+', choices=[*REQUESTS, *BULK],
-                        default=[*REQUESTS, *BULK])
+    parser.add_argument('--features', nargs='+', choices=[*REQUESTS, *BULK, *REPAIRS],
+                        default=[*REQUESTS, *BULK, *REPAIRS])
     parser.add_argument('--stores', nargs='+', choices=['memory', 'disk'],
                         default=['memory', 'disk'])
     parser.add_argument('--service', default='tools/bench/feature_service', help='another build')
@@ -168,11 +182,13 @@ def main() -> None:
         if wanted := [feature for feature in given.features if feature in REQUESTS]:
             for names, costs in bench.requests(wanted, sizes).items():
                 print_row([*names, store], costs)
-        for shape, inputs in shapes.items() if BULK.keys() & given.features else ():
-            found = [bench.bulk(*one) for one in inputs]
-            for feature, interface in ((f, i) for f in given.features for i in BULK.get(f, ())):
-                print_row([f'{feature}, {shape}', interface, store],
-                          [costs[feature, interface] for costs in found], shape == 'many')
+        for group, measure in (BULK, bench.bulk), (REPAIRS, bench.repairs):
+            rows = [(f, interface) for f in given.features for interface in group.get(f, ())]
+            for shape, inputs in shapes.items() if rows else ():
+                found = [measure(*one) for one in inputs]
+                for feature, interface in rows:
+                    print_row([f'{feature}, {shape}', interface, store],
+                              [costs[feature, interface] for costs in found], shape == 'many')
 
 
 if __name__ == '__main__':

@@ -40,11 +40,12 @@ set(troupe_library_units
     actors/entities/serve.cc
     actors/entities/start_check.cc"
   "actors/entities/handle/change_reader.cc
-    actors/entities/handle/key_router.cc
-    actors/entities/handle/page_merger.cc"
+    actors/entities/handle/key_router.cc"
   "actors/entities/leader/attempt_evaluation.cc
+    actors/entities/leader/bulk_change.cc
     actors/entities/leader/due_work.cc
     actors/entities/leader/evaluation.cc
+    actors/entities/leader/expiry.cc
     actors/entities/leader/first_attempts.cc
     actors/entities/leader/incoming_calls.cc
     actors/entities/leader/outcome_encoder.cc
@@ -68,6 +69,7 @@ set(troupe_library_units
     actors/entities/outside/shard_tasks.cc"
   "actors/entities/program/keys.cc
     actors/entities/program/row_keys.cc
+    actors/entities/program/run_listing.cc
     actors/entities/program/shard_program.cc"
   "actors/entities/release_0_5/replaying_shard.cc
     actors/entities/release_0_5/request_effects.cc
@@ -80,6 +82,7 @@ set(troupe_library_units
     actors/entities/replica/entity_table.cc
     actors/entities/replica/entity_write.cc
     actors/entities/replica/row_write.cc
+    actors/entities/replica/run_index.cc
     actors/entities/replica/set_aside_table.cc
     actors/entities/replica/shard_draft.cc
     actors/entities/replica/shard_snapshot.cc
@@ -598,6 +601,7 @@ set(troupe_ctl_units
     tools/ctl/common/admin.cc
     tools/ctl/common/app_identifiers.cc
     tools/ctl/common/command.cc
+    tools/ctl/entities/bulk_commands.cc
     tools/ctl/entities/entity_commands.cc
     tools/ctl/entities/fail_calls.cc
     tools/ctl/entities/shard_set.cc
@@ -706,8 +710,10 @@ set(troupe_headers
   "actors/entities/handle_description.h"
   "actors/entities/hosted_shard.h"
   "actors/entities/leader/attempt_evaluation.h"
+  "actors/entities/leader/bulk_change.h"
   "actors/entities/leader/due_work.h"
   "actors/entities/leader/evaluation.h"
+  "actors/entities/leader/expiry.h"
   "actors/entities/leader/first_attempts.h"
   "actors/entities/leader/incoming_calls.h"
   "actors/entities/leader/outcome_encoder.h"
@@ -735,6 +741,7 @@ set(troupe_headers
   "actors/entities/program/keys.h"
   "actors/entities/program/outcome.h"
   "actors/entities/program/row_keys.h"
+  "actors/entities/program/run_listing.h"
   "actors/entities/program/shard_messages.h"
   "actors/entities/program/shard_program.h"
   "actors/entities/program/shard_requests.h"
@@ -754,6 +761,7 @@ set(troupe_headers
   "actors/entities/replica/queue_usage.h"
   "actors/entities/replica/row_tables.h"
   "actors/entities/replica/row_write.h"
+  "actors/entities/replica/run_index.h"
   "actors/entities/replica/set_aside_table.h"
   "actors/entities/replica/shard_draft.h"
   "actors/entities/replica/shard_snapshot.h"

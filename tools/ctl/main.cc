@@ -60,8 +60,8 @@ ABSL_FLAG(
     std::string, if_membership, "",
     "change the membership only if the effective one has this log id, as `members` prints it");
 ABSL_FLAG(bool, yes, false,
-          "`recover` does not ask for confirmation, `restore` may be partial, and `remove-group` "
-          "removes a shard");
+          "`recover` and the commands that change many runs or entities do not ask for "
+          "confirmation, `restore` may be partial, and `remove-group` removes a shard");
 ABSL_FLAG(bool, stale, false,
           "`backup` and `export` need no quorum and save what the node has applied, which may "
           "lack acknowledged writes");

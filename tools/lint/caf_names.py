@@ -7,7 +7,8 @@ from tools.lint import cpp_text
 
 COMMON = 'actors/runtime/compat/common_names.txt'
 TYPE_IDS = 'actors/protocol/messages/type_ids.h'
-ENTITY_TYPE_IDS = ('actors/entities/handle/changes.h', 'actors/entities/program/keys.h')
+ENTITY_TYPE_IDS = ('actors/entities/handle/changes.h', 'actors/entities/program/keys.h',
+                   'actors/entities/program/run_listing.h')
 
 # Those in testing/ are programs for CAF 0.17 that must keep working as they are.
 _EXEMPT = ('actors/runtime/', 'tools/package/built_with.h',

@@ -5,6 +5,7 @@
 
 #include "actors/entities/handle/changes.h"
 #include "actors/entities/handle/key_router.h"
+#include "actors/entities/handle/page_merger.h"
 #include "actors/programs/typed_front.h"
 #include "actors/runtime/compat/errors.h"
 #include "caf/send.hpp"
@@ -13,7 +14,7 @@
 namespace troupe::entity_detail {
 namespace {
 
-// A message for all entities of one type: list_entities or read_changes.
+// A message for all entities of one type: list_entities, list_runs or read_changes.
 struct collection_message {
   http::reply reply_with(const std::string& bytes) const {
     return json_reply(result, form, bytes, api_effect::none);
@@ -37,11 +38,15 @@ std::shared_ptr<void> job_of(const caf::actor& asker) {
           [asker](void* /*none*/) { caf::anon_send_exit(asker, caf::exit_reason::user_shutdown); }};
 }
 
-void ask_for_keys(caf::event_based_actor* self, const collection_message& of,
-                  const list_entities& m, const http::responder& respond) {
+template <class Query>
+void ask_for_page(caf::event_based_actor* self, const collection_message& of, const Query& m,
+                  const http::responder& respond) {
   self->request(of.router, caf::infinite, m)
-      .then([=](const entity_keys& page) { respond(of.reply_with(codec::encode(page))); },
-            [=](const caf::error& why) { respond(collection_message::reply_for(why)); });
+      .then(
+          [=](const typename paging<Query>::page& page) {
+            respond(of.reply_with(codec::encode(page)));
+          },
+          [=](const caf::error& why) { respond(collection_message::reply_for(why)); });
 }
 
 bool has_news(const std::string& encoded_changes) {
@@ -66,9 +71,11 @@ void ask_for_changes(caf::event_based_actor* self, const collection_message& of,
   });
 }
 
-api_call call_router(const collection_message& of, const list_entities& m,
-                     const api_request& /*request*/, const http::responder& respond) {
-  return {nullptr, {.job = job_of(of.router.home_system().spawn(ask_for_keys, of, m, respond))}};
+template <class Query>
+api_call call_router(const collection_message& of, const Query& m, const api_request& /*request*/,
+                     const http::responder& respond) {
+  return {nullptr,
+          {.job = job_of(of.router.home_system().spawn(ask_for_page<Query>, of, m, respond))}};
 }
 
 api_call call_router(const collection_message& of, const read_changes& m,
@@ -108,6 +115,8 @@ absl::Status add_collection(const shard_program& program, const public_collectio
   const auto router = route_by_key(system, std::move(shards), nullptr, of.feed);
   TROUPE_TRY(add_if_public<list_entities>(
       "list_entities", {router, of.form, codec::description_of<entity_keys>().with_cpp_names}, to));
+  TROUPE_TRY(add_if_public<list_runs>(
+      "list_runs", {router, of.form, codec::description_of<run_page>().with_cpp_names}, to));
   if (of.feed == nullptr) return absl::OkStatus();
   return add_if_public<read_changes>("read_changes", {router, of.form, *of.changes}, to);
 }

@@ -62,6 +62,8 @@ class call_sender final : public compat::proxy {
     if (!answered) return;
     if (m.match_elements<std::string>())
       return answered.mapped().call->finish(m.get_as<std::string>(0));
+    if (m.match_elements<run_page>())
+      return answered.mapped().call->finish(codec::encode(m.get_as<run_page>(0)));
     TROUPE_CHECK(m.match_elements<caf::error>(), "a response is a result or an error");
     answered.mapped().call->finish(std::unexpected(plain_error_of(m.get_as<caf::error>(0))));
   }
@@ -80,13 +82,36 @@ call_route::call_route(const absl::StatusOr<caf::actor>& router, duration reques
   if (router.ok()) sender_ = compat::make_proxy<call_sender>(router->home_system());
 }
 
+std::shared_ptr<open_call> call_route::new_call() const {
+  constexpr std::chrono::seconds margin(10);
+  return std::make_shared<open_call>(std::chrono::steady_clock::now() + timeout_ + wait_ + margin);
+}
+
+std::optional<call_error> call_route::refusal_of_any_call() const {
+  if (router_.ok()) return refusal_in_handler();
+  return call_error{raft_errc::invalid, 0, std::string(router_.status().message())};
+}
+
+void call_route::send_to(const caf::actor& router, caf::message request,
+                         std::shared_ptr<open_call> call) const {
+  dynamic_cast<call_sender&>(*sender_->get()).send(router, std::move(request), std::move(call));
+}
+
+std::shared_ptr<open_call> call_route::send(const list_runs& what, const std::string& query) const {
+  auto call = new_call();
+  if (auto refusal = refusal_of_any_call())
+    call->finish(std::unexpected(*std::move(refusal)));
+  else if (local_)
+    call->finish(answer_in(local_(query, std::nullopt)));
+  else
+    send_to(*router_, caf::make_message(what), call);
+  return call;
+}
+
 std::shared_ptr<open_call> call_route::send(std::string key, std::string entry,
                                             const std::type_info& result) const {
-  constexpr std::chrono::seconds margin(10);
-  auto call =
-      std::make_shared<open_call>(std::chrono::steady_clock::now() + timeout_ + wait_ + margin);
-  auto refusal = refusal_in_handler();
-  if (!router_.ok()) refusal = {raft_errc::invalid, 0, std::string(router_.status().message())};
+  auto call = new_call();
+  auto refusal = refusal_of_any_call();
   if (entry.empty()) refusal = {raft_errc::invalid, 0, "the message could not be decoded again"};
   if (*awaited_ != typeid(void) && *awaited_ != result)
     refusal = {raft_errc::invalid, 0,
@@ -100,8 +125,7 @@ std::shared_ptr<open_call> call_route::send(std::string key, std::string entry,
   auto request = caf::make_message(std::move(key), std::move(entry));
   if (idempotency_key_ && !waiting_)
     request = idempotent_message(std::move(request), *idempotency_key_);
-  dynamic_cast<call_sender&>(*sender_->get())
-      .send(waiting_ ? waiting_ : *router_, std::move(request), call);
+  send_to(waiting_ ? waiting_ : *router_, std::move(request), call);
   return call;
 }
 

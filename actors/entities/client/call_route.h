@@ -13,6 +13,7 @@
 #include <caf/actor.hpp>
 
 #include "../../programs/description_builder.h"
+#include "../program/run_listing.h"
 #include "pending_call.h"
 
 namespace troupe::entity_detail {
@@ -34,11 +35,18 @@ class call_route {
   // An empty `entry` stands for a message that could not be decoded again.
   std::shared_ptr<open_call> send(std::string key, std::string entry,
                                   const std::type_info& result) const;
+  // `query` is the same for a shard.
+  std::shared_ptr<open_call> send(const list_runs& what, const std::string& query) const;
   call_route with_idempotency_key(std::string key) const;
   // `result` is the type that the condition decodes; `void` if it takes any.
   call_route with_wait(duration timeout, condition is_met, const std::type_info& result) const;
 
  private:
+  std::shared_ptr<open_call> new_call() const;
+  std::optional<call_error> refusal_of_any_call() const;
+  void send_to(const caf::actor& router, caf::message request,
+               std::shared_ptr<open_call> call) const;
+
   local_target local_;  // in place of a router
   absl::StatusOr<caf::actor> router_ = caf::actor();
   caf::actor waiting_;  // the router behind a wait; null unless the route waits

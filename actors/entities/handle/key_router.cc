@@ -19,9 +19,12 @@ namespace {
 
 // The state of an actor that answers one listing. Its requests need no timeout, since a front
 // answers each request within its own timeout.
-class listing : public std::enable_shared_from_this<listing> {
+template <class Query>
+class listing : public std::enable_shared_from_this<listing<Query>> {
  public:
-  listing(caf::event_based_actor* self, caf::actor front, page_merger merger)
+  using page_type = typename page_merger<Query>::page_type;
+
+  listing(caf::event_based_actor* self, caf::actor front, page_merger<Query> merger)
       : self_(self), front_(std::move(front)), merger_(std::move(merger)) {}
 
   void advance() {
@@ -31,11 +34,11 @@ class listing : public std::enable_shared_from_this<listing> {
     for (const auto& [shard, request] : requests)
       self_->request(front_, caf::infinite, shard, request)
           .then(
-              [this, kept = shared_from_this(), shard](entity_keys& page) {
+              [this, kept = this->shared_from_this(), shard](page_type& page) {
                 merger_.add(shard, std::move(page));
                 if (--awaited_pages_ == 0) advance();
               },
-              [this, kept = shared_from_this()](const caf::error& why) {
+              [this, kept = this->shared_from_this()](const caf::error& why) {
                 if (promise_.pending()) promise_.deliver(why);
               });
   }
@@ -44,14 +47,15 @@ class listing : public std::enable_shared_from_this<listing> {
   caf::event_based_actor* const self_;
   const caf::actor front_;
   caf::response_promise promise_ = self_->make_response_promise();
-  page_merger merger_;
+  page_merger<Query> merger_;
   size_t awaited_pages_ = 0;
 };
 
+template <class Query>
 caf::behavior lister(caf::event_based_actor* self, const caf::actor& front, size_t shards) {
-  return {[self, front, shards](const list_entities& m) {
-    std::make_shared<listing>(self, front, page_merger(m, shards))->advance();
-    return caf::delegated<entity_keys>();
+  return {[self, front, shards](const Query& m) {
+    std::make_shared<listing<Query>>(self, front, page_merger(m, shards))->advance();
+    return caf::delegated<typename listing<Query>::page_type>();
   }};
 }
 
@@ -106,11 +110,14 @@ class key_router final : public compat::proxy, public front_proxy {
   static caf::error check(const caf::message& m) {
     if (is_for_entity(m)) return check_key(m.get_as<std::string>(0));
     if (m.match_elements<list_entities>()) return check_listing(m.get_as<list_entities>(0));
+    if (m.match_elements<list_runs>()) return check_listing(m.get_as<list_runs>(0));
     return {};
   }
   caf::actor receiver_of(const caf::message& m) {
     if (m.match_elements<list_entities>())
-      return home_system().spawn(lister, parts_.front, parts_.shards);
+      return home_system().spawn(lister<list_entities>, parts_.front, parts_.shards);
+    if (m.match_elements<list_runs>())
+      return home_system().spawn(lister<list_runs>, parts_.front, parts_.shards);
     if (parts_.feed != nullptr && m.match_elements<read_changes>())
       return spawn_change_reader(parts_.front, parts_.shards, *parts_.feed);
     return parts_.front;

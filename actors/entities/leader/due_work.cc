@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/entities/leader/expiry.h"
 #include "actors/entities/leader/task_evaluation.h"
 #include "actors/entities/replica/row_tables.h"
 
@@ -63,6 +64,7 @@ log_time due_work::due(const shard_store& store) const {
     consider(log_time(calls.begin()->first));
   if (store.content().tasks.cancelled() != 0) consider(std::max(now.next(), next_cancelled_));
   if (!runs_timers_and_tasks(store)) return first;
+  if (const auto at = next_expiry_step(store)) consider(std::max(now.next(), at));
   const auto& timers = store.asked().timers().by_time();
   if (has_pass(store)) consider(next_pass_);
   if (const auto next = has_pass(store) ? timers.upper_bound(reached_) : timers.begin();
@@ -74,6 +76,7 @@ log_time due_work::due(const shard_store& store) const {
 }
 
 void due_work::run(outcome_maker& maker, incoming_calls& calls) {
+  if (runs_timers_and_tasks(maker.draft().store())) add_expiry_step(maker);
   if (maker.draft().store().content().tasks.cancelled() != 0 &&
       !task_evaluation(maker).respond_to_cancelled())
     next_cancelled_ = maker.draft().now() + entity_write::wait_for_members_ms;

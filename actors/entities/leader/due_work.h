@@ -1,6 +1,6 @@
-// What the leader of a shard does without a request: it responds for cancelled tasks, fires timers,
-// runs the calls that it has set aside, migrates stored entities, and purges erased rows. Each
-// evaluation does a small part of it.
+// What the leader of a shard does without a request: it erases entities that have expired, responds
+// for cancelled tasks, fires timers, runs the calls that it has set aside, migrates stored
+// entities, and purges erased rows. Each evaluation does a small part of it.
 #pragma once
 
 #include <set>

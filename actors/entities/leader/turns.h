@@ -27,6 +27,8 @@ class turns {
     calls,      // of one shard
     responses,  // of one shard
     erased_rows,
+    expiry,
+    bulk_change,
   };
 
   void begin_evaluation();

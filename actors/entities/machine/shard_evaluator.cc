@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "actors/entities/leader/attempt_evaluation.h"
+#include "actors/entities/leader/bulk_change.h"
 #include "actors/entities/leader/evaluation.h"
 #include "actors/entities/leader/first_attempts.h"
 #include "actors/entities/leader/run_notices.h"
@@ -204,6 +205,8 @@ std::optional<std::string> shard_evaluator::evaluate_command(evaluations& p, sha
       const auto [type, key] = payload_of<std::pair<std::string, std::string>>(entry);
       return abandon_run(p.maker, type, key);
     }
+    case shard_request::change_many:
+      return change_many(p.maker, payload_of<bulk_change>(entry));
     case shard_request::import_lines:
       return result_with(p.imports.add(payload_of<std::vector<std::string>>(entry)));
     case shard_request::freeze:

@@ -31,7 +31,8 @@ bool has_retired_effect(const outcome_entry::step& step) {
 bool needs_outcomes(const own_entry& query) {
   using enum shard_request;
   const auto what = shard_request_in(query);
-  return what && what != entity && what != due_tasks && what != tasks && what != set_aside_calls;
+  return what && what != entity && what != due_tasks && what != tasks && what != set_aside_calls &&
+         what != runs && what != keys;
 }
 
 }  // namespace

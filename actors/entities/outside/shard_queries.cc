@@ -35,6 +35,23 @@ entity_failures list_failures(const shard_store& store) {
   return found;
 }
 
+// The payload is the name of a type and a `Query`.
+template <class Query>
+std::string answer_listing(const shard_store& store, const own_entry& query) {
+  const auto [name, what] = payload_of<std::pair<std::string, Query>>(query);
+  const auto type = store.program().type_named(name);
+  if (!type.ok()) return result_or_error(type);
+  if (const auto why = check_listing(what)) return error_result(why);
+  if constexpr (std::same_as<Query, list_runs>) {
+    if (!store.program().is_workflow(*type))
+      return error_result(make_error(raft_errc::invalid, name + " is no workflow"));
+    const auto* table = store.table_of(*type);
+    return result_with(table != nullptr ? table->list(what) : run_page());
+  } else {
+    return result_with(store.list(*type, what));
+  }
+}
+
 }  // namespace
 
 std::string answer_query(const shard_store& store, const own_entry& query) {
@@ -50,6 +67,10 @@ std::string answer_query(const shard_store& store, const own_entry& query) {
       const auto [type, key] = payload_of<std::pair<std::string, std::string>>(query);
       return result_or_error(report_entity(store, type, key));
     }
+    case shard_request::runs:
+      return answer_listing<list_runs>(store, query);
+    case shard_request::keys:
+      return answer_listing<list_entities>(store, query);
     case shard_request::tasks:
       return list_tasks(store);
     case shard_request::changes:

@@ -26,6 +26,16 @@ struct unanswered {
 
 namespace entity_detail {
 
+template <class E>
+concept is_workflow = requires {
+  typename E::workflow_input;
+};
+
+template <class W>
+concept has_progress = requires {
+  typename W::progress_type;
+};
+
 template <class W>
 constexpr auto messages_of_workflow() {
   if constexpr (requires { requires is_type_list<typename W::messages>; })

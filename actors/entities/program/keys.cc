@@ -6,7 +6,7 @@
 
 namespace troupe::entity_detail {
 
-static_assert(compat::first_type_id + message_types::size <= compat::first_test_type_id - 6);
+static_assert(compat::first_type_id + message_types::size <= compat::first_test_type_id - 11);
 
 // The top bits of the hash choose the shard. So doubling the number of shards would split each
 // shard into two, and move no key elsewhere.

@@ -2,7 +2,6 @@
 // States and messages are bytes in the program's own types.
 #pragma once
 
-#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -11,6 +10,7 @@
 #include "../../programs/description/response.h"
 #include "../../programs/description/value_size.h"
 #include "../../programs/description_builder.h"
+#include "run_listing.h"
 #include "shard_messages.h"
 
 namespace troupe::entity_detail {
@@ -18,21 +18,9 @@ namespace troupe::entity_detail {
 class entity_write;
 struct feed_type;
 
-// The first byte of a workflow's state, so that replicas count runs without the program's code.
-enum class run_phase : uint8_t { none, open, stopped, finished, failed, cancelled };
-inline constexpr std::array run_phase_names{"none",     "open",   "stopped",
-                                            "finished", "failed", "cancelled"};
-using run_counts = std::array<int64_t, run_phase_names.size()>;
-
-// For a state of another type it means nothing.
-inline run_phase phase_in(std::string_view state) {
-  const auto first = state.empty() ? uint8_t{0} : static_cast<uint8_t>(state.front());
-  return first < run_phase_names.size() ? run_phase{first} : run_phase::none;
-}
-
-// What the API port needs for the listing and the feed of one type.
+// What the API port needs for the listings and the feed of one type.
 struct public_collection {
-  public_form form;                        // its messages are those of the two that are public
+  public_form form;                        // its messages are those of them that are public
   std::vector<request_kind> kinds = {};    // for a front
   const feed_type* feed = nullptr;         // its responses are encoded; null unless it is public
   const codec::schema* changes = nullptr;  // of those responses
@@ -54,6 +42,7 @@ struct entity_type {
   type_hash retired_listing = 0;   // if the type is retired: the id of its listing_of
   bool has_own_versions = false;   // the struct declares `versions`
   uint64_t feed_retention_ms = 0;  // 0: it has no feed
+  uint64_t lifetime_ms = 0;        // after its last write; 0: it never expires
   // These may throw.
   const std::string& (*new_state)() = nullptr;
   bool (*is_loadable)(std::string_view state) = nullptr;
@@ -64,7 +53,7 @@ struct entity_type {
 
   std::string schema = {};
   parsed_schema parsed = {};
-  bool is_workflow = false;
+  bool is_workflow = false, reports_progress = false;
   type_limits limits = {};
   bool has_variable_initial_state = false;  // so a write that leaves it is stored too
   std::optional<public_collection> collection = {};
@@ -74,6 +63,10 @@ struct entity_type {
   type_hash owner = 0;
   const codec::schema* key = nullptr;
   bool is_row() const { return key != nullptr; }
+  // For a change_index. Expiry needs the order of changes, but no erasures.
+  uint64_t change_retention_ms() const {
+    return feed_retention_ms == 0 && lifetime_ms != 0 ? 1 : feed_retention_ms;
+  }
 };
 
 struct entity_handler {

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/entities/program/run_listing.h"
 #include "actors/programs/description/own_request.h"
 
 namespace troupe::entity_detail {
@@ -31,6 +32,7 @@ enum class shard_request : uint8_t {
   task_attempts = 38,   // with attempt_changes; returns an attempt_receipt
   refuse_calls = 41,    // with calls_to_refuse; returns refused_calls
   abandon_run = 42,     // with the name of a workflow and a key; returns 1
+  change_many = 45,     // with a bulk_change; returns a bulk_result
 
   // -- queries --
   entity = 24,           // with the name of a type and a key, for the entity as JSON
@@ -43,6 +45,8 @@ enum class shard_request : uint8_t {
   set_aside_calls = 37,  // for entity_failures
   changed_topics = 39,   // as changed_topics_query
   review_runs = 40,      // for the refusals and the warnings of a release_review
+  runs = 43,             // with the name of a workflow and a list_runs, for a run_page
+  keys = 44,             // with the name of a type and a list_entities, for entity_keys
 };
 
 // For own_entry::request.
@@ -60,13 +64,34 @@ inline bool is_shard_command(const own_entry& entry) {
   const auto what = shard_request_in(entry);
   return what == outcomes || what == retry_failures || what == drop_failure ||
          what == task_results || what == retry_tasks || what == fail_task || what == import_lines ||
-         what == freeze || what == task_attempts || what == refuse_calls || what == abandon_run;
+         what == freeze || what == task_attempts || what == refuse_calls || what == abandon_run ||
+         what == change_many;
 }
 // A malformed payload asks for nothing.
 template <class T>
 T payload_of(const own_entry& entry) {
   return codec::decode<T>(entry.payload).value_or(T());
 }
+
+// -- an operator's changes --
+
+struct bulk_change {
+  // An entity that is no run can only be erased.
+  enum class action : uint8_t { cancel = 0, retry = 1, erase = 2 };
+
+  std::string type;
+  action what = action::cancel;
+  std::optional<run_phase> phase = {};  // a run that has left it is skipped
+  std::vector<std::string> keys = {};
+  friend auto inspect(auto& f, bulk_change& c) { return f(c.type, c.what, c.phase, c.keys); }
+};
+
+struct bulk_result {
+  uint64_t taken = 0;      // keys; the rest must be sent again
+  uint64_t changed = 0;    // among them
+  std::string error = {};  // of the first that was skipped
+  friend auto inspect(auto& f, bulk_result& r) { return f(r.taken, r.changed, r.error); }
+};
 
 // -- calls --
 

@@ -49,13 +49,19 @@ void entity_table::put(const std::string& key, std::string_view state) {
   codec::append_number(value, has_agreed_layout() ? changes_.take_number() : 0);
   value += state;
   count(key, value, 1);
-  if (const auto old = states_->exchange(key, std::move(value)); !old.empty()) count(key, old, -1);
+  const auto old = states_->exchange(key, std::move(value));
+  if (!old.empty()) count(key, old, -1);
+  // The start of a run never changes, so it keeps its place within a phase.
+  if (!run_index_ || (!old.empty() && phase_in(unpack(old).bytes) == phase_in(state))) return;
+  if (!old.empty()) run_index_->remove(summary_of(key, unpack(old)));
+  run_index_->add(summary_of(key, {newest_layout(), state}));
 }
 
 void entity_table::erase(const std::string& key, served_time now) {
   const auto found = states_->find(key);
   if (!found) return;
   count(key, found->bytes, -1);
+  if (run_index_) run_index_->remove(summary_of(key, unpack(found->bytes)));
   states_->remove(key);
   if (has_agreed_layout()) changes_.add_erased(key, now);
 }
@@ -69,13 +75,26 @@ void entity_table::erase_range(const key_range& range) {
   for (const auto& key : keys) states_->remove(key);
 }
 
-void entity_table::begin_feed(uint64_t retention_ms) {
-  if (retention_ms == 0 || changes_.has_begun()) return;
-  changes_.begin(retention_ms, *records_);
-  scan({}, [this](auto key, const stored& state) {
-    changes_.add_stored(state.change, std::string(key));
+void entity_table::begin_indexes(const entity_type& of) {
+  const bool begins_changes = of.change_retention_ms() != 0 && !changes_.has_begun();
+  const bool begins_runs = of.is_workflow && !run_index_;
+  if (begins_changes) changes_.begin(of.change_retention_ms(), *records_);
+  if (begins_runs) run_index_.emplace(*records_);
+  if (!begins_changes && !begins_runs) return;
+  scan({}, [&](auto key, const stored& state) {
+    if (begins_changes) changes_.add_stored(state.change, std::string(key));
+    if (begins_runs) run_index_->add(summary_of(key, state));
     return true;
   });
+}
+
+// The state of a retired workflow may have no journal any more.
+run_summary entity_table::summary_of(std::string_view key, const stored& state) const {
+  const auto& in = layouts_[state.layout];
+  if (!in.parsed) in.parsed = codec::schema::parse(in.schema);
+  if (in.parsed && !in.parsed->root().parts.empty())
+    return summarize_run(key, *in.parsed, state.bytes);
+  return {std::string(key), phase_in(state.bytes)};
 }
 
 void entity_table::count(const std::string& key, std::string_view value, int sign) {
@@ -131,6 +150,7 @@ absl::Status entity_table::restore(value_stream& from) {
     if (key <= previous || unpack(value).layout >= layouts_.size())
       return value_stream::malformed();
     count(key, value, 1);
+    if (run_index_) run_index_->add(summary_of(key, unpack(value)));
     states_->add(key, std::move(value));
   }
   return from.read(changes_);

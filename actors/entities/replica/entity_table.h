@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "actors/entities/program/shard_program.h"
 #include "actors/entities/replica/change_index.h"
+#include "actors/entities/replica/run_index.h"
 #include "actors/entities/store/record_store.h"
 
 namespace troupe::entity_detail {
@@ -50,16 +51,23 @@ class entity_table {
   void erase(const std::string& key, served_time now);
   // The feed does not learn of these.
   void erase_range(const key_range& range);
-  const run_counts& runs() const { return runs_; }  // if it is of a workflow
   // What it takes in its record_store, about.
   size_t bytes() const {
-    return bytes_ + changes_.stored_bytes() + (records_->is_on_disk() ? 0 : size_ * overhead);
+    return bytes_ + changes_.stored_bytes() + (run_index_ ? run_index_->bytes() : 0) +
+           (records_->is_on_disk() ? 0 : size_ * overhead);
   }
 
-  // Does nothing if it has begun, or if `retention_ms` is 0.
-  void begin_feed(uint64_t retention_ms);
+  // Begins the change_index and the run_index that this type needs, unless they have begun.
+  void begin_indexes(const entity_type& of);
   change_index& changes() { return changes_; }
   const change_index& changes() const { return changes_; }
+
+  // These three are for the table of a workflow.
+  const run_counts& runs() const { return runs_; }
+  run_summary summary_of(std::string_view key, const stored& state) const;
+  run_page list(const list_runs& what) const {
+    return run_index_ ? run_index_->list(*this, what) : run_page();
+  }
 
   // From now on states are logged with this schema and version. The schema is empty until one is
   // agreed.
@@ -112,6 +120,7 @@ class entity_table {
     // These are derived.
     size_t states = 0;
     mutable std::optional<absl::StatusOr<codec::conversion>> to_own = {};
+    mutable std::optional<codec::schema> parsed = {};
 
     friend auto inspect(auto& f, layout& l) { return f(l.schema, l.version); }
   };
@@ -126,6 +135,7 @@ class entity_table {
   // Each value is the number of a layout, that of its last change, and then the state.
   std::unique_ptr<record_map> states_;
   change_index changes_;
+  std::optional<run_index> run_index_;
   size_t size_ = 0, bytes_ = 0;
   run_counts runs_ = {};
   bool is_retired_ = false;  // it follows from the agreed types

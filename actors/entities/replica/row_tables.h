@@ -23,6 +23,12 @@ inline type_hash table_of_erased_sets() {
   return id;
 }
 
+// Needs cluster version 7. It has a record for each type that expires (leader/expiry.h).
+inline type_hash table_of_ages() {
+  static const auto id = id_of_name("troupe::ages");
+  return id;
+}
+
 // The last byte of a prefix is below 128.
 inline key_range range_of_prefix(const std::string& prefix) {
   key_range all{prefix, prefix};

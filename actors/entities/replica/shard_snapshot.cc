@@ -21,7 +21,7 @@ bool uses_version_6(const shard_content& c) {
   return !c.set_aside.all().empty() || !c.attempts.empty() || !c.erasures.empty();
 }
 
-// A feed begins first, so that no second pass over the states is needed.
+// The indexes begin first, so that no second pass over the states is needed.
 absl::Status load_tables(value_stream& from, const shard_program& program, shard_content& into) {
   uint64_t left = 0;
   TROUPE_TRY(from.read(left));
@@ -29,7 +29,7 @@ absl::Status load_tables(value_stream& from, const shard_program& program, shard
     TROUPE_TRY(from.read(id));
     if (into.tables.contains(id)) return value_stream::malformed();
     auto& table = into.table_for(id, "");
-    if (const auto* type = program.find(id)) table.begin_feed(type->feed_retention_ms);
+    if (const auto* type = program.find(id)) table.begin_indexes(*type);
     TROUPE_TRY(table.restore(from));
   }
   return absl::OkStatus();

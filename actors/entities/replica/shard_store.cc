@@ -98,7 +98,7 @@ void shard_store::follow(const agreed_types& agreed) {
   for (auto& [id, table] : content_.tables) {
     const auto* type = program_.find(id);
     if (type == nullptr) continue;
-    table.begin_feed(type->feed_retention_ms);
+    table.begin_indexes(*type);
     table.set_retired(agreed.retired.contains(type->retired_listing));
   }
   cluster_ = agreed.cluster;
@@ -190,8 +190,8 @@ void shard_store::change_state(const entity_id& entity, const state_change& chan
   auto& table = content_.table_for(entity.type, type.schema);
   const auto runs_before = table.runs();
   change_record(table, entity.key, change);
-  // All that can be read of a run is its result, which changes only with its phase.
-  if (!type.is_workflow || table.runs() != runs_before)
+  // The result of a run changes only with its phase.
+  if (!type.is_workflow || type.reports_progress || table.runs() != runs_before)
     recent_changes_.add(context_.at, topic_of_key(entity.key));
   if (table.changes().has_begun()) recent_changes_.add(context_.at, entity.type);
 }
@@ -377,7 +377,9 @@ void shard_store::apply(set_aside_step&& step) {
   }
 }
 
+// Whether a replica has a table must not depend on its program, so the first record makes that one.
 void shard_store::apply(const row_step& step) {
+  if (step.record.type == table_of_ages()) content_.table_for(table_of_ages(), "").agree("", 0);
   change_record(content_.tables.at(step.record.type), step.record.key, step.state);
 }
 

@@ -99,6 +99,7 @@ class shard_store {
   bool has_outcomes() const { return cluster_ >= cluster_version::outcomes; }
   bool has_notifications() const { return cluster_ >= cluster_version::call_outcomes; }
   bool has_large_runs() const { return cluster_ >= cluster_version::large_runs; }
+  bool has_expiry() const { return cluster_ >= cluster_version::expiry; }
   const change_ring& recent_changes() const { return recent_changes_; }
   const queue_usage& usage() const { return usage_; }
   // When the target last answered, or got its first waiting call; nothing if no call waits.

@@ -140,6 +140,18 @@ class method_steps {
   }
 };
 
+// Takes any value, so that a missing `progress_type` gets a sentence of its own.
+struct undeclared_progress {
+  undeclared_progress() = default;
+  undeclared_progress(const auto& /*any*/) {}  // NOLINT(google-explicit-constructor)
+};
+template <class W>
+struct progress_type_of : std::type_identity<undeclared_progress> {};
+template <has_progress W>
+struct progress_type_of<W> : std::type_identity<typename W::progress_type> {};
+template <class W>
+using progress_of = typename progress_type_of<W>::type;
+
 // A value that cannot be decoded again would fail each write of the run.
 template <class T>
 std::string checked_bytes_of(const T& value, const char* error) {
@@ -168,6 +180,9 @@ class step {
   bool fails() const { return pass_->await_failure(position_); }
   // The call, task or child goes on whatever becomes of the run, which ignores its error.
   void detach() const { pass_->detach(position_); }
+  // Cancels a task or child that is not detached. The run waits for its end, and ignores its error;
+  // `get` tells whether it has still succeeded. Any other step goes on.
+  void cancel() const { pass_->give_up(position_); }
   std::string name() const { return pass_->at(position_).name; }
   // Of a task: the id that its worker gets.
   std::string task_id() const { return pass_->at(position_).target.key; }
@@ -253,12 +268,16 @@ class flow : public entity_detail::method_steps<W, flow<W>> {
   template <class Rep, class Period>
   [[nodiscard("this step only begins: use `sleep` to wait")]] step<std::monostate> timer(
       std::string name, std::chrono::duration<Rep, Period> delay) {
-    return begin<std::monostate>(
-        {.what = kind::sleep, .name = std::move(name), .delay = timer_delay::of(delay)});
+    return begin<std::monostate>({.what = kind::sleep,
+                                  .name = std::move(name),
+                                  .delay = timer_delay::of(delay),
+                                  .may_be_deadline = true});
   }
   template <class Rep, class Period>
   void sleep(std::string name, std::chrono::duration<Rep, Period> delay) {
-    timer(std::move(name), delay).get();
+    begin<std::monostate>(
+        {.what = kind::sleep, .name = std::move(name), .delay = timer_delay::of(delay)})
+        .get();
   }
   // Its answer is the oldest message of this type that no step has taken, or nothing after
   // `timeout`.
@@ -282,6 +301,17 @@ class flow : public entity_detail::method_steps<W, flow<W>> {
   [[nodiscard("this step takes a message only in `get`")]] auto receive(
       std::chrono::duration<Rep, Period> timeout) {
     return receive<Method>(reflection_hooks::message<Method>::type::troupe_step_name(), timeout);
+  }
+
+  // Sets what callers read as the run's progress. It is no step, so a release may add or drop it.
+  template <class Run = W>
+  void report(const entity_detail::progress_of<Run>& progress) {
+    static_assert(entity_detail::has_progress<Run>,
+                  "declare the type: `using progress_type = ...;`");
+    if constexpr (entity_detail::has_progress<Run>)
+      pass_.report(
+          codec::description_of<entity_detail::progress_of<Run>>(),
+          entity_detail::checked_bytes_of(progress, "the progress could not be decoded again"));
   }
 
   // Each replay gets the value of the first.

@@ -15,7 +15,7 @@ namespace {
 
 // A lack of memory and a failure of the disk are no verdict of the function, so they fail the
 // write, which is repeated.
-run_failure failure_of_exception() try { throw; } catch (const std::bad_alloc&) {
+run_failure failure_of_exception(const replay& pass) try { throw; } catch (const std::bad_alloc&) {
   throw;
 } catch (const machine_storage_failure&) {
   throw;
@@ -28,6 +28,8 @@ run_failure failure_of_exception() try { throw; } catch (const std::bad_alloc&) 
   if (status == 0) return {.text = to_text(e)};
   // 404 means that there is no such run.
   return {.text = compat::to_plain(e).text, .http_status = status == 404 ? 422 : status};
+} catch (const step_failed& e) {
+  return {.text = e.what(), .retry = pass.resumption_after(e)};
 } catch (const std::exception& e) {
   return {.text = e.what()};
 } catch (...) {
@@ -69,7 +71,7 @@ void function_pass::call_and_undo() try {
   } catch (const replay::suspension&) {
     throw;
   } catch (...) {
-    failure_ = failure_of_exception();
+    failure_ = failure_of_exception(replay_);
   }
   replay_.undo();
 } catch (const replay::suspension&) {  // NOLINT(bugprone-empty-catch): the replay knows it

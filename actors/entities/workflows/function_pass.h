@@ -15,6 +15,7 @@ struct run_failure {
   run_phase phase = run_phase::failed;
   std::string text;
   int http_status = 422;
+  resumption retry = {};
 };
 
 class function_pass {

@@ -10,10 +10,11 @@ namespace {
 // log gets a short patch.
 compat::inspect_error inspect_journal(auto& f, journal& j) {
   std::ranges::reverse(j.steps);
-  auto result =
-      TROUPE_FIELDS(f, j.phase, j.last_event, j.steps, j.version, j.cancelled, j.schemas, j.inbox,
-                    j.parents, j.resume_timer, j.error, j.http_status, j.row_bytes,
-                    j.message_row_bytes, j.waiter_rows, j.undo_alarm, j.starter);
+  auto result = TROUPE_FIELDS(f, j.phase, j.last_event, j.steps, j.version, j.cancelled, j.schemas,
+                              j.inbox, j.parents, j.resume_timer, j.error, j.http_status,
+                              j.row_bytes, j.message_row_bytes, j.waiter_rows, j.undo_alarm,
+                              j.starter, j.started_ms, j.ended_ms, j.erase_timer, j.progress,
+                              j.forgotten_steps, j.cannot_resume, j.is_retrying, j.renews_children);
   std::ranges::reverse(j.steps);
   return result;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -52,6 +53,9 @@ struct journal_step {
   bool is_detached = false;
   bool is_withdrawn = false;     // the child is told that the run no longer waits for it
   uint64_t failed_attempts = 0;  // of an undo step
+  uint16_t http_status = 0;      // of its error, from cluster version 7 on
+  bool awaits_start = false;     // a retry has opened it again
+  bool is_given_up = false;      // the function has cancelled it
 
   bool has_timer() const { return what == kind::sleep || what == kind::receive; }
   // Whether it is a call, task or child that must end before its run does.
@@ -61,7 +65,8 @@ struct journal_step {
   friend auto inspect(auto& f, journal_step& s) {
     return TROUPE_FIELDS(f, s.name, s.what, s.request_hash, s.target, s.effect, s.is_undo, s.begun,
                          s.ended, s.timed_out, s.value, s.error, s.has_answer_row, s.is_detached,
-                         s.is_withdrawn, s.failed_attempts);
+                         s.is_withdrawn, s.failed_attempts, s.http_status, s.awaits_start,
+                         s.is_given_up);
   }
 };
 
@@ -97,6 +102,16 @@ struct journal {
   uint64_t waiter_rows = 0;
   uint64_t undo_alarm = 0;  // the timer that lists a failing undo step in `ctl failures`
   uint64_t starter = 0;     // a hash of the run that has started this one; 0: none, or unknown
+  // The rest is set only from cluster version 7 on. Replicas find the first two by their names
+  // (run_index.h).
+  uint64_t started_ms = 0, ended_ms = 0;  // since the Unix epoch
+  uint64_t erase_timer = 0;
+  std::optional<journal_value> progress;
+  // These two are as in a resumption, for a run that has failed.
+  uint64_t forgotten_steps = 0;
+  bool cannot_resume = false;
+  bool is_retrying = false;      // the next pass is to open the failed steps again
+  bool renews_children = false;  // a retry has started the run anew
 
   // Programs do not compile these again for each workflow.
   friend caf::error inspect(codec::reader& f, journal& j);

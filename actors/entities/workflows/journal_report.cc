@@ -33,6 +33,7 @@ std::string json_of_step(const run_store& run, size_t position) {
                     json_of_text(s.target.key));
   const bool is_open = run.head().is_under_way() && s.ended == 0 && s.timed_out == 0;
   absl::StrAppend(&text, R"(,"is_open":)", is_open ? "true" : "false");
+  if (s.http_status != 0) absl::StrAppend(&text, R"(,"http_status":)", s.http_status);
   if (s.is_detached) text += R"(,"is_detached":true)";
   if (s.failed_attempts != 0) absl::StrAppend(&text, R"(,"failed_attempts":)", s.failed_attempts);
   if (!s.error.empty())
@@ -99,7 +100,7 @@ absl::StatusOr<std::string> report_run(const shard_draft& shard, const entity_id
       R"(,"is_cancelled":)", j.cancelled != 0 ? "true" : "false", R"(,"version":)", j.version,
       members_for_steps(store), R"(,"inbox":[)",
       absl::StrJoin(run_inbox(store).first_of_all(max_message_rows), ",", add_message), "]", values,
-      "}");
+      j.progress ? R"(,"progress":)" + json_of_value(j, *j.progress) : "", "}");
 } catch (const row_write::refusal& e) {
   return absl::FailedPreconditionError(e.what());
 }

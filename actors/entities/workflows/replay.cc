@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <exception>
 #include <random>
+#include <ranges>
 #include <stdexcept>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/entities/replica/shard_draft.h"
 #include "actors/entities/workflows/run_entries.h"
 #include "actors/entities/workflows/run_inbox.h"
 #include "actors/entities/workflows/run_limits.h"
@@ -133,25 +136,41 @@ void replay::throw_cancellation() {
 
 // A later release may append fields to the message, and may change how long a step waits.
 size_t replay::begin(step_request request) {
-  constexpr std::chrono::seconds pause_at_full_queue(1);
   check_is_running();
   if (request.what < step_kind::value &&
       has_cancellation_before(is_at_end() ? clock_ : at(reached_).begun))
     throw_cancellation();
-  while (is_at_end() && (run_.has_done_share() || run_.fills_queue_of(request)))
-    pause(run_.has_done_share() ? timer_delay() : timer_delay::of(pause_at_full_queue));
+  if (is_at_end()) await_room_for(request);
   const auto hash = hash_of_request(
       request.target, request.wrapper,
       request.schema != nullptr ? codec::hash_of_value(*request.schema, request.message) : 0);
-  if (is_at_end())
+  const bool is_new = is_at_end();
+  if (is_new) {
     add_step(request, hash);
-  else
+  } else {
     check_is_unchanged(request, hash);
+    if (at(reached_).awaits_start || (journal_.is_retrying && run_.may_repeat(reached_)))
+      repeats_.emplace(reached_, std::move(request));
+  }
   const auto& step = at(reached_++);
   interests_.push_back(interest::none);
   clock_ = std::max(clock_, step.begun);
   if (step.what == step_kind::limit) throw limit_reached{limit_ = step.error};
+  if (!std::current_exception()) steps_outside_catch_ = reached_;
+  if (!is_new && is_at_end()) repeat_needed_steps();
   return reached_ - 1;
+}
+
+void replay::await_room_for(const step_request& request) {
+  constexpr std::chrono::seconds pause_at_full_queue(1);
+  while (run_.has_done_share() || run_.fills_queue_of(request))
+    pause(run_.has_done_share() ? timer_delay() : timer_delay::of(pause_at_full_queue));
+}
+
+// After a pause, a task has missed the cancellation of the others.
+void replay::start(size_t step, const step_request& request) {
+  run_.start(step, request);
+  if (request.what == step_kind::task && has_cancellation_before(never)) run_.cancel(step);
 }
 
 // A full run still names undo steps, since the step before such a one has taken effect.
@@ -180,10 +199,7 @@ void replay::add_step(const step_request& request, uint64_t hash) {
                     .begun = clock_,
                     .error = limit_for(request)};
   if (!step.error.empty()) step.what = step_kind::limit;
-  const auto position = run_.store().add(std::move(step));
-  run_.start(position, request);
-  // After a pause, the task has missed the cancellation of the others.
-  if (request.what == step_kind::task && has_cancellation_before(never)) run_.cancel(position);
+  start(run_.store().add(std::move(step)), request);
 }
 
 // A corrected release may mend the request of an undo step that has failed.
@@ -224,9 +240,75 @@ void replay::detach(size_t step) {
   if (at(step).is_owned()) run_.store().change(step).is_detached = true;
 }
 
+void replay::give_up(size_t step) {
+  check_is_running();
+  if (at(step).what != step_kind::task && at(step).what != step_kind::child) return;
+  note(step, interest::given_up);
+  if (run_.write().shard().store().has_large_runs() && !at(step).is_given_up)
+    run_.store().change(step).is_given_up = true;
+  cancel(step);
+}
+
+// Each pass reports all values again, so the last one stays.
+void replay::report(const codec::description& type, std::string progress) {
+  check_is_running();
+  if (const auto why =
+          run_limits::check("the progress has", progress.size(), run_limits::progress_bytes);
+      !why.empty())
+    throw std::length_error(why);
+  auto& head = run_.store().head();
+  if (run_.write().shard().store().has_large_runs())
+    head.progress = head.store(type.schema, std::move(progress));
+}
+
 void replay::add_undo(step_request request) {
   begin({step_kind::named_undo, request.name});
   undo_.push_back(std::move(request));
+}
+
+// -- a retry of the run ---------------------------------------------------------------------------
+//
+// The function has just reached the last step of the journal. No step of the journal depends on an
+// end that it has not learnt of yet, so such a step can begin again.
+
+// A timer that has fired may have been the deadline of the other steps.
+void replay::reopen_steps() {
+  const bool has_others = std::ranges::any_of(std::views::keys(repeats_), [this](size_t step) {
+    return interests_[step] == interest::none && at(step).what != step_kind::sleep;
+  });
+  for (const auto& [step, request] : repeats_) {
+    const bool waits_again =
+        request.what == step_kind::receive || (request.may_be_deadline && has_others);
+    const bool is_undone = step < undone_ && at(step).is_owned();
+    if (at(step).timed_out != 0 ? interests_[step] == interest::none && waits_again
+                                : interests_[step] <= interest::lost && !is_undone)
+      run_.reopen(step);
+  }
+}
+
+// The loser of a race begins again only if the function waits for it again.
+void replay::repeat_needed_steps() {
+  if (std::exchange(run_.store().head().is_retrying, false)) reopen_steps();
+  std::vector<size_t> needed;
+  for (const auto step : std::views::keys(repeats_))
+    if (interests_[step] == interest::none || at(step).has_timer()) needed.push_back(step);
+  repeat(needed);
+}
+
+void replay::repeat(std::span<const size_t> steps) {
+  if (repeats_.empty() || !is_at_end()) return;
+  for (const auto step : steps) {
+    if (at(step).awaits_start) await_room_for(repeats_.at(step));
+    if (at(step).awaits_start) start(step, repeats_.at(step));
+    repeats_.erase(step);
+  }
+}
+
+// Steps that began outside a `catch` block may be work of their own, which must not happen twice.
+resumption replay::resumption_after(const step_failed& error) const {
+  if (!error.position_) return {};
+  const auto before = steps_before_.at(*error.position_);
+  return {reached_ - before, steps_outside_catch_ > before || !run_.may_repeat(*error.position_)};
 }
 
 // -- waiting for a step ---------------------------------------------------------------------------
@@ -241,12 +323,21 @@ uint64_t replay::end_of(const journal_step& step) const {
 
 void replay::note(size_t step, interest shown) {
   interests_[step] = std::max(interests_[step], shown);
+  if ((shown == interest::won || shown == interest::seen) && !at(step).error.empty())
+    steps_before_.try_emplace(step, reached_);
+}
+
+void replay::throw_failure(size_t step) const {
+  step_failed failure(at(step).name, at(step).error, at(step).http_status);
+  failure.position_ = step;
+  throw failure;
 }
 
 // A `receive` that has lost a race takes no message, so that a later one gets it.
 size_t replay::await_first(std::span<const size_t> steps) {
   check_is_running();
   if (steps.empty()) throw std::invalid_argument("first_of needs a step");
+  repeat(steps);
   if (is_at_end() && run_.has_done_share()) pause({});
   const auto any_is = [&](auto... kinds) {
     return std::ranges::any_of(steps, [&](size_t s) { return ((at(s).what == kinds) || ...); });
@@ -276,6 +367,7 @@ size_t replay::await_first(std::span<const size_t> steps) {
 // The first wait only spares a parked function a switch of threads for each answer.
 void replay::await_all(std::span<const size_t> steps) {
   check_is_running();
+  repeat(steps);
   auto open = steps.begin();
   wait_until([&] {
     while (open != steps.end() && at(*open).ended != 0) ++open;
@@ -297,7 +389,7 @@ bool replay::await_failure(size_t step) {
 }
 
 std::optional<std::string> replay::await(size_t step, const codec::description& type) {
-  if (await_failure(step)) throw step_failed(at(step).name, at(step).error);
+  if (await_failure(step)) throw_failure(step);
   if (at(step).ended == at(step).timed_out) return std::nullopt;
   auto own = run_.store().convert(run_.store().answer_of(step), type.schema, "its answer");
   if (own.ok()) return *std::move(own);
@@ -331,8 +423,7 @@ void replay::finish() {
     if (interests_[step] == interest::lost && at(step).what == step_kind::task) cancel(step);
   for (size_t step = undone_; step < reached_; ++step) {
     const bool is_unseen = interests_[step] == interest::none || interests_[step] == interest::won;
-    if (is_unseen && at(step).is_owned() && await_failure(step))
-      throw step_failed(at(step).name, at(step).error);
+    if (is_unseen && at(step).is_owned() && await_failure(step)) throw_failure(step);
     if (interests_[step] == interest::seen && at(step).what == step_kind::task &&
         has_cancellation_before(at(step).ended))
       throw_cancellation();
@@ -349,7 +440,7 @@ void replay::undo() {
     run_undo_step(undo_.back());
     undo_.pop_back();
     if (const auto& step = at(reached_ - 1); !step.error.empty() && !first_error)
-      first_error.emplace(step.name, step.error);
+      first_error.emplace(step.name, step.error, step.http_status);
   }
   is_undoing_ = false;
   undone_ = reached_;

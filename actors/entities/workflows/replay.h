@@ -8,9 +8,11 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <absl/functional/function_ref.h>
@@ -21,6 +23,12 @@
 namespace troupe::entity_detail {
 
 class run_steps;
+
+// How a retry can resume a run that has failed.
+struct resumption {
+  uint64_t forgotten_steps = 0;  // the last ones, which have only handled the error
+  bool is_impossible = false;
+};
 
 class replay {
  public:
@@ -50,6 +58,8 @@ class replay {
   size_t record_time(std::string name);
   size_t record_random(std::string name);
   void detach(size_t step);
+  void give_up(size_t step);
+  void report(const codec::description& type, std::string progress);
   // Returns the position among `steps` of the one that has ended first.
   size_t await_first(std::span<const size_t> steps);
   void await_all(std::span<const size_t> steps);
@@ -66,6 +76,8 @@ class replay {
   [[noreturn]] void restart(std::string input);
   // The function does not fit the journal.
   [[noreturn]] void stop(std::string why);
+  // The function has ended with this exception.
+  resumption resumption_after(const step_failed& error) const;
 
   // -- while it is parked --
 
@@ -83,7 +95,7 @@ class replay {
   using condition = absl::FunctionRef<bool()>;
   // What the function has shown of its interest in the end of a step. Each value outweighs the
   // earlier ones.
-  enum class interest : uint8_t { none, lost, won, seen };
+  enum class interest : uint8_t { none, lost, won, given_up, seen };
 
   bool is_at_end() const;
   void check_is_running();
@@ -96,11 +108,18 @@ class replay {
   [[noreturn]] void throw_cancellation();
 
   std::string limit_for(const step_request& request) const;
+  void await_room_for(const step_request& request);
+  void start(size_t step, const step_request& request);
   void add_step(const step_request& request, uint64_t hash);
   void check_is_unchanged(const step_request& request, uint64_t hash);
   size_t record(std::string name, const codec::description& type,
                 absl::FunctionRef<std::string()> make);
 
+  void reopen_steps();
+  void repeat_needed_steps();
+  void repeat(std::span<const size_t> steps);
+
+  [[noreturn]] void throw_failure(size_t step) const;
   uint64_t end_of(const journal_step& step) const;
   void note(size_t step, interest shown);
   void cancel(size_t step);
@@ -119,7 +138,11 @@ class replay {
   // between two steps gives a cancellation no further place to interrupt.
   uint64_t clock_ = 0;
   std::vector<interest> interests_;  // for each step that it has reached
+  // For each failed step: how many steps the function had begun when it learnt of that end.
+  std::map<size_t, size_t> steps_before_;
+  size_t steps_outside_catch_ = 0;  // all steps after so many began in a `catch` block
   std::vector<step_request> undo_;
+  std::map<size_t, step_request> repeats_;  // the steps that a retry may begin again
   std::string difference_, limit_;
   std::optional<std::string> next_input_;
   bool is_suspended_ = false, is_undoing_ = false, has_thrown_cancellation_ = false;

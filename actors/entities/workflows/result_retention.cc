@@ -8,12 +8,13 @@
 
 namespace troupe::entity_detail {
 
-void keep_result_for(entity_write& write, uint64_t ms) {
+uint64_t keep_result_for(entity_write& write, uint64_t ms) {
   workflow_timer erase{workflow_timer::purpose::erase, write.next_id()};
   if (const auto& clock = write.shard().store().clock(); clock.has_begun())
     erase.kept_until = clock.at(write.now()).value + ms;
-  write.add_timer(timer_delay::of(std::chrono::milliseconds(ms)),
-                  entry_of_timer(write.program(), write.self(), erase), /*is_readable=*/true);
+  return write.add_timer(timer_delay::of(std::chrono::milliseconds(ms)),
+                         entry_of_timer(write.program(), write.self(), erase),
+                         /*is_readable=*/true);
 }
 
 // A timer from before the clock began was set while served time was log time. If it is far overdue,

@@ -9,8 +9,8 @@
 
 namespace troupe::entity_detail {
 
-// Sets the timer that erases the run.
-void keep_result_for(entity_write& write, uint64_t ms);
+// Sets the timer that erases the run, and returns its id.
+uint64_t keep_result_for(entity_write& write, uint64_t ms);
 // How much of the `whole` retention is left when that timer fires.
 uint64_t retention_left(const entity_write& write, const workflow_timer& erase, uint64_t whole);
 

@@ -25,6 +25,13 @@ std::string entry_of_timer(const shard_program& program, const entity_id& run,
   return entry;
 }
 
+std::string entry_of_request(const shard_program& program, const entity_id& run,
+                             std::string_view name, const std::string& message) {
+  std::string entry;
+  begin_entry(wrapper_for_run(program, run, std::string(name)), {}, entry);
+  return entry + prefix_of_request(run.key) + message;
+}
+
 uint64_t set_timer(entity_write& write, workflow_timer::purpose what, timer_delay delay) {
   auto entry = entry_of_timer(write.program(), write.self(), {what, write.next_id()});
   return write.add_timer(delay, std::move(entry), /*is_readable=*/true);

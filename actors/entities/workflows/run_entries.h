@@ -10,6 +10,13 @@ namespace troupe::entity_detail {
 
 std::string entry_of_timer(const shard_program& program, const entity_id& run,
                            const workflow_timer& timer);
+// As from a client. `name` is the message's log name.
+std::string entry_of_request(const shard_program& program, const entity_id& run,
+                             std::string_view name, const std::string& message);
+template <class M>
+std::string entry_of_request(const shard_program& program, const entity_id& run, const M& message) {
+  return entry_of_request(program, run, M::log_name, codec::encode(message));
+}
 // These two are for the run that is being handled. The first returns the timer's id.
 uint64_t set_timer(entity_write& write, workflow_timer::purpose what, timer_delay delay);
 // It does nothing if the program has dropped that type.

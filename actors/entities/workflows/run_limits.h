@@ -23,6 +23,8 @@ struct run_limits {
   // For each type of message, so that those of one type cannot keep out another.
   static constexpr size_t inbox_bytes = 16 << 20;
   static constexpr size_t waiters = 100'000;
+  // The state has it, so each event of the run copies it.
+  static constexpr size_t progress_bytes = 16 << 10;
 
   // Empty if the size is within the limit.
   static std::string check(std::string_view subject, size_t size, size_t limit = value_bytes,

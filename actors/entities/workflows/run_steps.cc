@@ -1,6 +1,7 @@
 #include "actors/entities/workflows/run_steps.h"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 
 #include "absl/strings/str_cat.h"
@@ -15,9 +16,21 @@
 namespace troupe::entity_detail {
 namespace {
 
+// How the error of a step begins that has taken effect.
+constexpr char handled_but[] = "it was handled, but ";
+
+// `printed` is as in a response.
+uint16_t status_in(const std::string& printed) {
+  constexpr std::string_view head = "http ";
+  uint16_t status = 0;
+  if (printed.starts_with(head))
+    std::from_chars(printed.data() + head.size(), printed.data() + printed.size(), status);
+  return status;
+}
+
 std::string error_of_answer(const step_answer& answer) {
   if (answer.is_result_lost)
-    return absl::StrCat("it was handled, but its result is lost, as is one of more than ",
+    return absl::StrCat(handled_but, "its result is lost, as is one of more than ",
                         call_table::max_entry_bytes, " bytes; the limit of an answer is ",
                         run_limits::value_bytes);
   const auto text = codec::bare_text_of_error(answer.error);
@@ -71,6 +84,8 @@ void run_steps::load() {
   store_.load_steps();
   for (size_t position = 0; position < size(); ++position) {
     const auto& step = at(position);
+    if (head_.renews_children && step.what == journal_step::kind::child)
+      renewed_children_.insert(step.target);
     if (step.ended != 0) continue;
     if (step.effect != 0) by_effect_[step.effect] = position;
     if (step.what == journal_step::kind::child) by_child_.emplace(step.target, position);
@@ -80,8 +95,15 @@ void run_steps::load() {
 void run_steps::clear() {
   cancel_timers();
   store_.clear_steps();
+  index_again();
+}
+
+void run_steps::index_again() {
   by_effect_.clear();
   by_child_.clear();
+  renewed_children_.clear();
+  is_loaded_ = false;
+  load();
 }
 
 std::optional<size_t> run_steps::find_open(uint64_t effect) const {
@@ -119,6 +141,7 @@ std::string run_steps::obstacle_of(const journal_step& step, const step_request&
 void run_steps::start(size_t position, const step_request& request) {
   count_work(request.message.size());
   auto& step = store_.change(position);
+  const bool is_repeated = std::exchange(step.awaits_start, false);
   if (step.what >= journal_step::kind::value) return end(position, step.begun);
   if (step.has_timer()) {
     if (request.delay.ms < timer_delay::longest_ms)
@@ -138,6 +161,7 @@ void run_steps::start(size_t position, const step_request& request) {
     step.error = std::move(error);
     return end(position, step.begun);
   }
+  if (step.what == journal_step::kind::child) prepare_child(step.target, is_repeated);
   std::string entry;
   begin_entry(request.wrapper, request.since, entry);
   entry += body;
@@ -147,10 +171,23 @@ void run_steps::start(size_t position, const step_request& request) {
   if (step.what == journal_step::kind::child) by_child_.emplace(step.target, position);
 }
 
+// Otherwise the start that follows would only join the child of the earlier try, and get its end.
+void run_steps::prepare_child(const entity_id& child, bool is_repeated) {
+  if (is_repeated)
+    send_to_run(*write_, child, {.retries = true});
+  else if (head_.renews_children && renewed_children_.insert(child).second)
+    send_to_run(*write_, child, {.renews = true});
+}
+
 // A child that a detached step has too must go on.
 void run_steps::cancel(size_t position) {
   const auto& step = at(position);
   if (step.ended != 0 || !step.is_owned() || step.is_withdrawn) return;
+  if (step.awaits_start) {
+    count_work(0);
+    const bool is_task = step.what == journal_step::kind::task;
+    return on_answer(position, {.error = is_task ? task_cancelled : workflow_cancelled::what()});
+  }
   if (step.what == journal_step::kind::task) write_->cancel(step.effect);
   if (step.what != journal_step::kind::child) return;
   const auto twins = open_steps_of_child(step.target);
@@ -185,6 +222,7 @@ void run_steps::end(size_t position, uint64_t event) {
   auto& step = store_.change(position);
   TROUPE_CHECK(step.ended == 0 && event != 0, "a step ends once, at an event");
   step.ended = event;
+  step.awaits_start = false;
   by_effect_.erase(step.effect);
   if (step.what == journal_step::kind::child) by_child_.erase({step.target, position});
   if (step.is_undo && head_.undo_alarm != 0) write_->cancel(std::exchange(head_.undo_alarm, 0));
@@ -200,7 +238,7 @@ void run_steps::set_answer(size_t position, journal_value value) {
     excess = run_limits::check("the answers that came at once have", work_ += size,
                                run_limits::answer_bytes_at_once);
   if (excess.empty()) return store_.set_answer(position, std::move(value));
-  store_.change(position).error = "it was handled, but " + excess;
+  store_.change(position).error = handled_but + excess;
 }
 
 // Nobody reads the answer of an undo step. Only an operator can give such a step up.
@@ -214,6 +252,9 @@ void run_steps::on_answer(size_t position, const step_answer& answer) {
     return retry_undo_step(position, error_of_answer(answer));
   end(position, ++head_.last_event);
   store_.change(position).error = has_failed ? error_of_answer(answer) : "";
+  if (has_failed && write_->shard().store().has_large_runs())
+    store_.change(position).http_status =
+        answer.http_status != 0 ? answer.http_status : status_in(answer.error);
   if (answer.value && !(is_undo && answer.value->size() > run_store::max_answer_in_step))
     set_answer(position, head_.store(*answer.schema, *answer.value));
   else if (!has_failed)
@@ -236,6 +277,31 @@ void run_steps::end_receive(size_t position, uint64_t event) {
   auto message = run_inbox(store_).take_first(step.target.type);
   count_work(0);
   set_answer(position, std::move(message));
+}
+
+// -- a retry of the run ---------------------------------------------------------------------------
+
+void run_steps::keep_first(size_t count) {
+  if (count >= size()) return;
+  store_.keep_first_steps(count);
+  index_again();
+}
+
+// A call takes effect exactly once, while a task is known by its id and a child by its key.
+bool run_steps::may_repeat(size_t position) const {
+  const auto& step = at(position);
+  if (step.has_timer()) return step.ended == 0 || step.ended == step.timed_out;
+  return step.is_owned() && !step.is_given_up && !step.error.empty() &&
+         !(step.what == journal_step::kind::call && step.error.starts_with(handled_but));
+}
+
+void run_steps::reopen(size_t position) {
+  set_effect(position, 0);
+  auto& step = store_.change(position);
+  step.ended = step.timed_out = step.http_status = 0;
+  step.error.clear();
+  step.is_withdrawn = false;
+  step.awaits_start = true;
 }
 
 // -- an undo step that fails ----------------------------------------------------------------------

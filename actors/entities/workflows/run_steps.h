@@ -58,6 +58,15 @@ class run_steps {
   // Ends a `receive` at this event: with the oldest message of its type, or by its timeout.
   void end_receive(size_t position, uint64_t event);
 
+  // -- a retry of the run --
+
+  void keep_first(size_t count);
+  // Whether the step has failed, has timed out, or is a timer that the end of the run has
+  // cancelled.
+  bool may_repeat(size_t position) const;
+  // It then needs start().
+  void reopen(size_t position);
+
   // -- an undo step that fails --
 
   void on_failed_attempt(uint64_t task);
@@ -69,6 +78,8 @@ class run_steps {
 
  private:
   std::string obstacle_of(const journal_step& step, const step_request& request) const;
+  void prepare_child(const entity_id& child, bool is_repeated);
+  void index_again();
   void set_effect(size_t position, uint64_t effect);
   void end(size_t position, uint64_t event);
   void set_answer(size_t position, journal_value value);
@@ -86,6 +97,7 @@ class run_steps {
   // The positions of the open steps.
   std::map<uint64_t, size_t> by_effect_;
   std::set<std::pair<entity_id, size_t>> by_child_;
+  std::set<entity_id> renewed_children_;
 };
 
 }  // namespace troupe::entity_detail

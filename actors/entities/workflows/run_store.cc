@@ -119,6 +119,21 @@ void run_store::clear_steps() {
   rows_->clear(table<journal_answer>());
 }
 
+void run_store::keep_first_steps(size_t count) {
+  const auto forget = [this](size_t bytes) {
+    journal_.row_bytes -= std::min(bytes, journal_.row_bytes);
+  };
+  for (auto& steps = journal_.steps; steps.size() > count; steps.pop_back()) {
+    if (!steps.back().has_answer_row) continue;
+    forget(journal_row_overhead + answer_of(steps.size() - 1).bytes.size());
+    rows_->erase(table<journal_answer>(), codec::encode(steps.size() - 1));
+  }
+  for (; page_bytes_.size() > count / steps_per_page; page_bytes_.pop_back()) {
+    forget(page_bytes_.back());
+    rows_->erase(table<journal_page>(), codec::encode(page_bytes_.size() - 1));
+  }
+}
+
 // The bytes are those of a journal_page, for which the steps would have to be copied.
 void run_store::save_page(uint32_t number) {
   std::string bytes;

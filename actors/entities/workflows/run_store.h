@@ -38,6 +38,7 @@ class run_store {
   journal_step& change(size_t position);
   size_t add(journal_step step);
   void clear_steps();
+  void keep_first_steps(size_t count);
   void set_answer(size_t position, journal_value value);
   journal_value answer_of(size_t position) const;
 

@@ -19,6 +19,7 @@ struct pay {
   friend auto inspect(auto& f, pay& t) { return TROUPE_FIELDS(f, t.cents); }
 };
 struct approve {
+  static constexpr bool may_start_run = true;
   std::string by;
   friend auto inspect(auto& f, approve& m) { return TROUPE_FIELDS(f, m.by); }
 };

@@ -19,6 +19,7 @@ struct step_request {
   const codec::schema* schema = nullptr;
   std::string message = {};
   timer_delay delay = {};
+  bool may_be_deadline = false;  // a timer, and no `sleep`
 };
 
 // The response to a call or a task, or the end of a child.
@@ -29,6 +30,7 @@ struct step_answer {
   // These two are as in a response.
   std::string error = {};
   bool is_result_lost = false;
+  uint16_t http_status = 0;  // of a child's error; the text of any other has its status
 };
 
 }  // namespace troupe::entity_detail

@@ -1,7 +1,9 @@
 #include "actors/entities/workflows/workflow_run.h"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -78,19 +80,26 @@ class run_event {
   // -- callers --
 
   // A start among the requests of an old log was refused, since the replicas would have differed.
-  caf::error on_start(std::string_view input) {
+  // `message` may be null.
+  caf::error on_start(std::string_view input, const message_to_run* message) {
     write_.set_accepted_work(false);
     if (auto why = write_.check_task()) return why;
     if (const auto why = run_limits::check("the input has", input.size()); !why.empty())
       return error_with_status(413, why);
-    if (journal_.phase != run_phase::none) return join(input);
+    if (journal_.phase != run_phase::none) {
+      if (auto why = check_is_own(input)) return why;
+      return message != nullptr ? on_message(*message) : join();
+    }
+    if (auto why = message != nullptr ? check_room_for(*message) : caf::error()) return why;
     store_.set(item_kind::input, type_.input.schema, std::string(input));
-    if (is_from_run()) {
+    if (is_from_run() && message == nullptr) {
       waiters_.add(sender());
-      journal_.starter = hash_of_sender();
+      if (has_newer_fields()) journal_.starter = hash_of_sender();
     }
     journal_.version = write_.type_version();
     journal_.last_event = 1;
+    journal_.started_ms = calendar_ms();
+    if (message != nullptr) add_to_inbox(*message);
     advance();
     return {};
   }
@@ -110,19 +119,29 @@ class run_event {
   }
 
   // A message that no step takes at once is new work.
-  caf::error on_message(type_hash type, const std::string& schema, std::string_view bytes) {
+  caf::error on_message(const message_to_run& message) {
     if (auto why = check_is_under_way()) return why;
-    if (const auto why = run_limits::check("the message has", bytes.size()); !why.empty())
-      return error_with_status(413, why);
-    const auto before = inbox_.cost_of_all(type);
-    if (const auto why =
-            run_limits::check("the messages of this type that wait for the run would count",
-                              before + run_inbox::cost_of(bytes.size()), run_limits::inbox_bytes);
-        !why.empty())
-      return error_with_status(429, why);
-    inbox_.add({type, ++journal_.last_event, journal_.store(schema, std::string(bytes))});
+    if (auto why = check_room_for(message)) return why;
+    const auto before = inbox_.cost_of_all(message.type);
+    add_to_inbox(message);
     advance();
-    write_.set_accepted_work(inbox_.cost_of_all(type) <= before);
+    write_.set_accepted_work(inbox_.cost_of_all(message.type) <= before);
+    return {};
+  }
+
+  caf::error on_retry() {
+    if (auto why = check_may_retry()) return why;
+    write_.set_accepted_work(false);
+    retry();
+    return {};
+  }
+
+  caf::error on_erase() {
+    if (journal_.phase == run_phase::none) return no_such_run();
+    if (journal_.is_under_way()) return error_with_status(409, "the run is open: cancel it first");
+    if (is_winding_up())
+      return make_error(raft_errc::busy, "the run is still telling other runs of its end");
+    write_.erase();
     return {};
   }
 
@@ -130,27 +149,28 @@ class run_event {
 
   // The response of a child only says that it has started.
   caf::error on_answer(const step_answer& answer) {
-    if (!journal_.is_under_way()) return {};
+    if (!takes_answers()) return {};
     steps_.load();
     const auto step = steps_.find_open(answer.effect);
     if (!step || (steps_.at(*step).what == journal_step::kind::child && answer.value)) return {};
-    steps_.on_answer(*step, answer);
-    advance();
+    take_answer(*step, answer);
+    if (journal_.is_under_way()) advance();
     return {};
   }
 
   // A step that starts the same key with another input gets an error as its response instead.
   caf::error on_child_ended(const run_ended& m) {
-    if (!journal_.is_under_way()) return {};
+    if (!takes_answers()) return {};
     steps_.load();
     const auto open = steps_.open_steps_of_child(sender());
     if (open.empty()) return {};
     const auto hash = m.request_hash != 0 ? m.request_hash : steps_.at(open.front()).request_hash;
-    const step_answer answer{0, &m.schema, m.error.empty() ? std::optional(m.result) : std::nullopt,
-                             m.error};
+    const step_answer answer{
+        0,       &m.schema, m.error.empty() ? std::optional(m.result) : std::nullopt,
+        m.error, false,     m.http_status};
     for (const auto step : open)
-      if (steps_.at(step).request_hash == hash) steps_.on_answer(step, answer);
-    advance();
+      if (steps_.at(step).request_hash == hash) take_answer(step, answer);
+    if (journal_.is_under_way()) advance();
     return {};
   }
 
@@ -164,6 +184,21 @@ class run_event {
       send_to_run(write_, sender(), news_with_error(workflow_cancelled::what()));
     }
     if (is_last) cancel();
+    return {};
+  }
+
+  // A run that the sender has only joined is not the sender's to repeat. An abandoned one has not
+  // undone its steps.
+  caf::error on_retry_of_starter(bool renews) {
+    if (journal_.starter != hash_of_sender() || journal_.is_under_way() ||
+        journal_.error == abandoned_run || is_winding_up())
+      return {};
+    if (renews || journal_.cancelled != 0) {
+      if (renews || journal_.phase != run_phase::finished) erase_with_children();
+    } else if (!check_may_retry()) {
+      waiters_.add(sender());
+      retry();
+    }
     return {};
   }
 
@@ -208,6 +243,15 @@ class run_event {
     if (journal_.phase == run_phase::none) return no_such_run();
     return journal_.is_under_way() ? caf::error() : error_with_status(409, "the run has ended");
   }
+  bool is_winding_up() const {
+    return write_.shard().has_timer(write_.self(), journal_.resume_timer);
+  }
+  // Before cluster version 7, a write that sets a newer field would wait for the end of the
+  // upgrade.
+  bool has_newer_fields() const { return write_.shard().store().has_large_runs(); }
+  uint64_t calendar_ms() const {
+    return has_newer_fields() ? std::max<int64_t>(write_.calendar_time().count(), 1) : 0;
+  }
   bool is_worth_keeping() const {
     return journal_.phase == run_phase::open && steps_.size() >= live_run::min_steps &&
            write_.shard().cache() != nullptr;
@@ -216,13 +260,36 @@ class run_event {
     return codec::hash_of_value(type_.input.with_cpp_names, bytes);
   }
 
-  // The last waiter that withdraws cancels the run. So a run that no other has started gets its own
-  // id as a sentinel among its waiters.
-  caf::error join(std::string_view input) {
+  caf::error check_is_own(std::string_view input) const {
     const auto own = value_of_run(store_, item_kind::input, type_.input);
     if (!own) return own.error();
-    if (hash_of_input(*own) != hash_of_input(input))
-      return error_with_status(409, "this key has a run with another input");
+    if (hash_of_input(*own) == hash_of_input(input)) return {};
+    return error_with_status(409, "this key has a run with another input");
+  }
+
+  caf::error check_room_for(const message_to_run& m) const {
+    if (const auto why = run_limits::check("the message has", m.bytes.size()); !why.empty())
+      return error_with_status(413, why);
+    const auto why = run_limits::check(
+        "the messages of this type that wait for the run would count",
+        inbox_.cost_of_all(m.type) + run_inbox::cost_of(m.bytes.size()), run_limits::inbox_bytes);
+    return why.empty() ? caf::error() : error_with_status(429, why);
+  }
+  void add_to_inbox(const message_to_run& m) {
+    inbox_.add({m.type, ++journal_.last_event, journal_.store(m.schema, std::string(m.bytes))});
+  }
+
+  // After a retry, the function of a failed run may still wait for a step that it has detached.
+  bool takes_answers() const {
+    return journal_.is_under_way() || journal_.phase == run_phase::failed;
+  }
+  void take_answer(size_t step, const step_answer& answer) {
+    if (journal_.is_under_way() || steps_.at(step).is_detached) steps_.on_answer(step, answer);
+  }
+
+  // The last waiter that withdraws cancels the run. So a run that no other has started gets its own
+  // id as a sentinel among its waiters.
+  caf::error join() {
     if (!is_from_run() || waiters_.contains(sender())) return {};
     if (!journal_.is_under_way()) {
       send_to_run(write_, sender(), news_of_end());
@@ -256,6 +323,66 @@ class run_event {
     live_->pass.reset();
     if (journal_.cancelled == 0) journal_.cancelled = ++journal_.last_event;
     end(run_failure{run_phase::cancelled, abandoned_run, 410});
+  }
+
+  // -- a retry --
+
+  caf::error check_may_retry() {
+    if (journal_.phase == run_phase::none) return no_such_run();
+    if (journal_.phase != run_phase::failed)
+      return error_with_status(
+          409, absl::StrCat("only a failed run can be retried, and this one is ",
+                            run_phase_names.at(std::to_underlying(journal_.phase))));
+    if (journal_.cancelled != 0) return error_with_status(409, workflow_cancelled::what());
+    if (!has_newer_fields()) return rollout_error("a retry requires cluster version 7");
+    steps_.load();
+    const auto* obstacle = obstacle_to_retry();
+    return obstacle == nullptr ? caf::error() : error_with_status(409, obstacle);
+  }
+
+  // In release 0.7.0 a run could end before its steps, and then dropped their answers.
+  const char* obstacle_to_retry() const {
+    const auto any_step = [this](auto holds) { return std::ranges::any_of(store_.steps(), holds); };
+    if (any_step([](const auto& s) { return s.ended == 0 && s.is_owned(); }))
+      return "the run has ended before its steps, whose outcomes are unknown";
+    if (!any_step(&journal_step::is_undo))
+      return journal_.cannot_resume
+                 ? "the failed step cannot run again without repeating work that is done"
+                 : nullptr;
+    if (journal_.started_ms == 0 &&
+        any_step([](const auto& s) { return s.what == journal_step::kind::child; }))
+      return "the run began before cluster version 7, so it cannot start its children anew";
+    return nullptr;
+  }
+
+  // The next run of this key would otherwise join them, and get results that are undone.
+  void erase_with_children() {
+    steps_.load();
+    std::set<entity_id> children;
+    for (const auto& step : store_.steps())
+      if (step.what == journal_step::kind::child && !check_key(step.target.key))
+        children.insert(step.target);
+    for (const auto& child : children) send_to_run(write_, child, {.renews = true});
+    write_.erase();
+  }
+
+  // Answers that undo steps have taken back cannot be kept.
+  void retry() {
+    write_.cancel(std::exchange(journal_.erase_timer, 0));
+    const auto forgotten = std::exchange(journal_.forgotten_steps, 0);
+    journal_.cannot_resume = false;
+    journal_.ended_ms = journal_.http_status = 0;
+    ++journal_.last_event;
+    if (std::ranges::any_of(store_.steps(), &journal_step::is_undo)) {
+      steps_.clear();
+      journal_.version = write_.type_version();
+      journal_.progress.reset();
+      journal_.renews_children = true;
+    } else {
+      steps_.keep_first(steps_.size() - forgotten);
+      journal_.is_retrying = steps_.size() != 0;
+    }
+    advance();
   }
 
   // -- the function --
@@ -305,6 +432,7 @@ class run_event {
     store_.set(item_kind::restart_input, type_.input.schema, std::move(input));
     steps_.clear();
     journal_.version = write_.type_version();
+    journal_.is_retrying = journal_.renews_children = false;
     if (has_had_cancellation) journal_.cancelled = 0;
     steps_.resume_after({});
   }
@@ -314,15 +442,26 @@ class run_event {
   void end(std::optional<run_failure> why) {
     steps_.load();
     steps_.cancel_timers();
-    inbox_.forget_all();
     journal_.phase = why ? why->phase : run_phase::finished;
+    if (journal_.phase != run_phase::failed) inbox_.forget_all();  // a retry gets them
+    journal_.ended_ms = calendar_ms();
+    journal_.is_retrying = false;
     if (why) {
       journal_.error = why->text.empty() ? "an error" : why->text.substr(0, max_error_bytes);
       journal_.http_status = static_cast<uint16_t>(why->http_status);
     }
+    if (why && has_newer_fields()) {
+      journal_.forgotten_steps = why->retry.forgotten_steps;
+      journal_.cannot_resume = why->retry.is_impossible;
+    }
     write_.open_window(type_.retention.ms);
-    keep_result_for(write_, type_.retention.ms);
+    erase_after(type_.retention.ms);
     wind_up();
+  }
+
+  void erase_after(uint64_t ms) {
+    const auto timer = keep_result_for(write_, ms);
+    if (has_newer_fields()) journal_.erase_timer = timer;
   }
 
   // Tells the waiters, and cancels what an abandoned run has begun. That may take several handlers.
@@ -345,7 +484,8 @@ class run_event {
 
   run_ended news_with_error(std::string error) const {
     run_ended news{.error = std::move(error)};
-    if (!write_.shard().store().has_large_runs()) return news;
+    if (!has_newer_fields()) return news;
+    news.http_status = journal_.is_under_way() ? 410 : journal_.http_status;
     if (const auto input = value_of_run(store_, item_kind::input, type_.input))
       news.request_hash = hash_of_start(write_.program(), write_.self(), hash_of_input(*input));
     return news;
@@ -361,13 +501,16 @@ class run_event {
     return news;
   }
 
-  // The run stays until it has told its waiters.
+  // The run stays until it has told its waiters. A retry cannot cancel a timer from before cluster
+  // version 7.
   void erase_unless_retained(const workflow_timer& erase) {
     constexpr uint64_t wind_up_ms = 1000;
+    if (journal_.is_under_way() || (journal_.erase_timer != 0 && journal_.erase_timer != erase.id))
+      return;
     if (const auto left = retention_left(write_, erase, type_.retention.ms); left != 0)
-      keep_result_for(write_, left);
-    else if (write_.shard().has_timer(write_.self(), journal_.resume_timer))
-      keep_result_for(write_, wind_up_ms);
+      erase_after(left);
+    else if (is_winding_up())
+      erase_after(wind_up_ms);
     else
       write_.erase();
   }
@@ -393,7 +536,20 @@ caf::expected<void> handle_event(entity_write& write, const workflow_type& type,
 }  // namespace
 
 caf::expected<void> start_run(entity_write& write, const workflow_type& type) {
-  return handle_event<&run_event::on_start>(write, type, write.message().wrapped());
+  return handle_event<&run_event::on_start>(write, type, write.message().wrapped(), nullptr);
+}
+
+caf::expected<void> start_run_with(entity_write& write, const workflow_type& type,
+                                   std::string_view input, const message_to_run& message) {
+  return handle_event<&run_event::on_start>(write, type, input, &message);
+}
+
+caf::expected<void> retry_run(entity_write& write, const workflow_type& type) {
+  return handle_event<&run_event::on_retry>(write, type);
+}
+
+caf::expected<void> erase_run(entity_write& write, const workflow_type& type) {
+  return handle_event<&run_event::on_erase>(write, type);
 }
 
 caf::expected<void> cancel_run(entity_write& write, const workflow_type& type,
@@ -403,8 +559,8 @@ caf::expected<void> cancel_run(entity_write& write, const workflow_type& type,
 
 caf::expected<void> give_message_to_run(entity_write& write, const workflow_type& type,
                                         type_hash message, const std::string& schema) {
-  return handle_event<&run_event::on_message>(write, type, message, schema,
-                                              write.message().wrapped());
+  return handle_event<&run_event::on_message>(
+      write, type, message_to_run{message, schema, write.message().wrapped()});
 }
 
 void give_answer_to_run(entity_write& write, const workflow_type& type, const step_answer& answer) {
@@ -415,6 +571,8 @@ void give_answer_to_run(entity_write& write, const workflow_type& type, const st
 void tell_run_of_other(entity_write& write, const workflow_type& type, const run_ended& m) {
   if (m.withdraws)
     static_cast<void>(handle_event<&run_event::on_withdrawal>(write, type));
+  else if (m.retries || m.renews)
+    static_cast<void>(handle_event<&run_event::on_retry_of_starter>(write, type, m.renews));
   else if (m.detaches)
     static_cast<void>(handle_event<&run_event::on_detachment>(write, type));
   else
@@ -435,6 +593,17 @@ caf::expected<std::string> result_of_run(const entity_write& read, const workflo
     return error_with_status(store.head().http_status, store.head().error);
   store.attach(read.shard(), read.rows());
   return value_of_run(store, item_kind::result, type.result);
+}
+
+caf::expected<std::optional<std::string>> progress_of_run(const entity_write& read,
+                                                          const codec::description& type) {
+  if (!read.state() || phase_in(*read.state()) == run_phase::none) return no_such_run();
+  const run_store store(read.program().at(read.self().type), *read.state());
+  const auto& progress = store.head().progress;
+  if (!progress) return std::optional<std::string>();
+  auto own = store.convert(*progress, type.schema, "its progress");
+  if (own.ok()) return std::optional(*std::move(own));
+  return make_error(raft_errc::invalid, absl::StrCat("the run has ", own.status().message()));
 }
 
 }  // namespace troupe::entity_detail

@@ -4,7 +4,10 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <iostream>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/printable.h"
 
@@ -29,6 +32,13 @@ void print(absl::string_view text) { print_raw(printable_lines({text.data(), tex
 
 void print_note(absl::string_view text) {
   std::fputs(printable_lines({text.data(), text.size()}).c_str(), stderr);
+}
+
+bool confirmed(uint64_t number) {
+  print_note(absl::StrCat("type ", number, " to go on: "));
+  std::string typed;
+  std::getline(std::cin, typed);
+  return absl::StripAsciiWhitespace(typed) == absl::StrCat(number);
 }
 
 // A reader that has seen enough, as `head`, is no failure.

@@ -29,7 +29,7 @@ struct choices {
   bool wait = false;                         // add-learner: until it is caught up
   bool retain = false;                       // voters that are removed become learners
   std::optional<log_id> if_membership;       // change only this effective membership
-  bool yes = false;                          // recover: without confirmation
+  bool yes = false;                          // without confirmation
   uint64_t request = 0;                      // trace: only this one
   bool stale = false;                        // backup: without a leader
   std::string owner;                         // restore, recover: of the new files
@@ -109,6 +109,8 @@ exit_code conclude(const command_result& end);
 void print(absl::string_view text);
 // The same for stderr.
 void print_note(absl::string_view text);
+// Has the operator type this number. A closed stdin counts as a no.
+bool confirmed(uint64_t number);
 // Prints to stdout without escapes.
 void print_raw(absl::string_view bytes);
 // As print, but with --json a line with `fields` instead. Returns `done`.

@@ -7,12 +7,13 @@
 #include "actors/entities/program/shard_requests.h"
 #include "actors/operations/status/json_text.h"
 #include "actors/runtime/compat/errors.h"
+#include "tools/ctl/entities/bulk_commands.h"
 #include "tools/ctl/entities/entity_files.h"
 
 namespace troupe::tools {
 namespace {
 
-action at_shards(std::function<command_result(shard_set&, const choices&)> run) {
+action at_shards(shard_action run) {
   return [run = std::move(run)](session& s) -> command_result {
     TROUPE_TRY_LET(auto shards, shard_set::of(s));
     auto end = run(shards, s.chosen);
@@ -55,6 +56,17 @@ command_result abandon_run(const std::string& type, const std::string& key, shar
           .status());
   return print_result(chosen, {{"abandoned", 1}},
                       "the run is abandoned, and undoes nothing more\n");
+}
+
+absl::StatusOr<action> parse_runs(words args) {
+  TROUPE_TRY_LET(auto list, parse_run_listing(args));
+  return at_shards(std::move(list));
+}
+
+template <entity_detail::bulk_change::action what>
+absl::StatusOr<action> parse_change_of_runs(words args) {
+  TROUPE_TRY_LET(auto change, parse_run_change(what, args));
+  return at_shards(std::move(change));
 }
 
 command_result count_entities(shard_set& shards, const choices& chosen) {
@@ -103,10 +115,12 @@ absl::StatusOr<action> parse_entities(words args) {
   if (is("import", 2) && args[1] == "-")
     return absl::InvalidArgumentError("the file is read twice, so it cannot be stdin");
   if (is("import", 2)) return at_shards(std::bind_front(import_entities, args[1]));
+  if (is("erase", 3)) return at_shards(std::bind_front(erase_entities, args[1], args[2]));
   if (is("freeze", 1)) return at_shards(freeze_entities);
   if (is("thaw", 1)) return at_shards(thaw_entities);
   return absl::InvalidArgumentError(
-      "use: entities [list [TYPE] | export FILE | import FILE | freeze | thaw]");
+      "use: entities [list [TYPE] | export FILE | import FILE | erase TYPE PREFIX | freeze | "
+      "thaw]");
 }
 
 // -- tasks ----------------------------------------------------------------------------------------
@@ -179,14 +193,23 @@ absl::StatusOr<action> parse_fail_task(words args) {
 }  // namespace
 
 std::span<const command> entity_commands() {
+  using change = entity_detail::bulk_change::action;
   static constexpr command all[] = {
       {"entity TYPE KEY", parse_type_and_key<show_entity>,
        "prints an entity's state, timers, calls and tasks as JSON"},
       {"entities [WORD]...", parse_entities,
-       "counts them; or list [TYPE], export FILE, import FILE, freeze, thaw"},
+       "counts them; or list [TYPE], export FILE, import FILE, erase TYPE PREFIX, freeze, thaw"},
       {"tasks", just_at_shards<list_tasks>, "lists the entities' pending tasks"},
       {"retry-tasks", just_at_shards<retry_tasks>, "ends their backoffs"},
       {"fail-task TASK", parse_fail_task, "answers the task with that id with an error"},
+      {"runs TYPE [FILTER]...", parse_runs,
+       "lists a workflow's newest runs, by phase=, prefix=, from=, before= and limit="},
+      {"cancel-runs TYPE [FILTER]...", parse_change_of_runs<change::cancel>,
+       "cancels the open runs that match, or the one with key="},
+      {"retry-runs TYPE [FILTER]...", parse_change_of_runs<change::retry>,
+       "retries the failed ones"},
+      {"erase-runs TYPE [FILTER]...", parse_change_of_runs<change::erase>,
+       "erases those that have ended"},
       {"abandon TYPE KEY", parse_type_and_key<abandon_run>,
        "ends that run of a workflow, and undoes nothing"},
   };

@@ -242,7 +242,8 @@ command_result recover_host(const std::string& dir, const std::string& address,
       " groups.\n- Writes that it lacks are lost, acknowledged or not.\n"
       "- No other host may ever run with its old data again. But if this directory is a "
       "copy, the original cluster may go on.\n"));
-  if (!chosen.yes && !confirmed(id)) return say(refused, "nothing was changed; --yes does not ask");
+  if (!chosen.yes && !confirmed(id.value))
+    return say(refused, "nothing was changed; --yes does not ask");
   std::vector<proto::Group> recovered;
   bool has_changed = false;
   {

@@ -1,8 +1,5 @@
 #include "tools/ctl/offline/recover_command.h"
 
-#include <iostream>
-
-#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
@@ -99,7 +96,7 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
   if (!found.ok()) return refuse(found.status());
   if (chosen.quiet && is_recovered(files, dir, *found, address)) return done;
   if (!chosen.quiet) print_note(explanation(*found, dir) + (*snapshots ? "" : without_snapshots));
-  if (!chosen.yes && !confirmed(found->node)) return say(refused, "nothing was changed");
+  if (!chosen.yes && !confirmed(found->node.value)) return say(refused, "nothing was changed");
   const auto seed_end =
       *snapshots ? index_for_new_cluster(found->last.index, chosen.after_index, absl::Now())
                  : log_index();
@@ -116,13 +113,6 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
 }
 
 }  // namespace
-
-bool confirmed(node_id node) {
-  print_note(absl::StrCat("type ", node.value, " to go on: "));
-  std::string typed;
-  std::getline(std::cin, typed);
-  return absl::StripAsciiWhitespace(typed) == absl::StrCat(node.value);
-}
 
 exit_code recover_dir(storage::env& files, const std::string& dir, const std::string& address,
                       const choices& chosen) {

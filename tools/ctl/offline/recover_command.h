@@ -14,8 +14,6 @@ command_result recover(words args, const choices& chosen);
 // The same for the directory of one node or group. An empty `address` keeps the old one.
 exit_code recover_dir(storage::env& files, const std::string& dir, const std::string& address,
                       const choices& chosen);
-// Has the operator type the id. A closed stdin counts as a no.
-bool confirmed(node_id node);
 
 // Prints why `dir` was not made as `how` says, by `recover` or `restore`, and what to do.
 exit_code explain_refounding(storage::env& files, const std::string& dir,

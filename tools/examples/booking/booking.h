@@ -21,6 +21,7 @@ struct printer {
 
 struct [[=troupe::http_api]] booking {
   using workers = troupe::types<printer>;
+  using public_messages = troupe::types<troupe::list_runs>;
   std::string title;
   uint32_t seats = 0;
 

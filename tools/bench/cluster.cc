@@ -59,8 +59,12 @@ class real_cluster final : public cluster {
     for (size_t i = 0; i < options_.members; ++i)
       if (auto s = add(node_id(i + 1)); !s.ok()) return s;
     const auto members = core::membership::of_majority(addresses_);
-    for (auto& n : nodes_)
-      if (const auto e = n.initialize(members).get(); e != raft_errc::none)
+    // All at once, since a node refuses the call between its first vote and its first entry.
+    std::vector<std::future<raft_errc>> results;
+    results.reserve(nodes_.size());
+    for (auto& n : nodes_) results.push_back(n.initialize(members));
+    for (auto& result : results)
+      if (result.get() != raft_errc::none)
         return absl::FailedPreconditionError("cannot initialise: does --dir hold another cluster?");
     return await_leader();
   }

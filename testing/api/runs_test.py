@@ -52,7 +52,8 @@ class RunsTest(unittest.TestCase):
         self.fail_runs(['ann-1'])
         self.assertEqual(host.call('/report/ann-2/run', {'pages': 1}, Prefer='wait=1')[0], 202)
         self.hosts[1].kill()
-        nodes.await_until('all leaders', lambda: host.call('/report/list_runs', None, 'GET')[0] == 200, 120)
+        nodes.await_until('all leaders',
+                          lambda: host.call('/report/list_runs', None, 'GET')[0] == 200, 120)
         runs = self.listed(limit=7)
         self.assertEqual(len({run['key'] for run in runs}), 302)
         self.assertEqual([run['key'] for run in runs[:2]], ['ann-2', 'ann-1'])
@@ -63,7 +64,8 @@ class RunsTest(unittest.TestCase):
 
         host.call('/database/main/mend')
         self.assertEqual(host.call('/report/ann-1/retry'), (200, {}))
-        self.assertEqual(host.call('/report/ann-1/result', None, 'GET', Prefer='wait=100'), (200, ''))
+        self.assertEqual(host.call('/report/ann-1/result', None, 'GET', Prefer='wait=100'),
+                         (200, ''))
         self.assertEqual(host.call('/report/ann-1/retry')[0], 409)
         self.assertEqual(host.call('/report/ann-2/erase')[0], 409)
         self.assertEqual(host.call('/report/ann-1/erase'), (200, {}))
@@ -94,7 +96,7 @@ class RunsTest(unittest.TestCase):
         self.assertEqual(self.ctl('--yes', 'erase-runs', 'report', 'prefix=ann-')[0], 0)
         self.assertEqual(self.ctl('--yes', 'cancel-runs', 'report')[0], 0)
         self.assertEqual([run['phase'] for run in self.listed()], ['cancelled', 'failed'])
-        for wrong in 'failed', 'phase=open', 'limit=5', 'prefx=a':
+        for wrong in 'failed', 'phase=open', 'limit=5', 'prefx=a', 'from=20300101':
             self.assertEqual(self.ctl('--yes', 'retry-runs', 'report', wrong)[0], 2, wrong)
 
         host.call('/database/other/mend')
@@ -126,7 +128,8 @@ class RunsTest(unittest.TestCase):
     def test_an_entity_expires_at_an_idle_cluster(self):
         host = self.start(3)
         self.assertEqual(host.call('/visit/v/click'), (200, 1))
-        nodes.await_until('its end', lambda: host.call('/visit/v/count', None, 'GET') == (200, 0), 120)
+        nodes.await_until('its end',
+                          lambda: host.call('/visit/v/count', None, 'GET') == (200, 0), 120)
 
 
 if __name__ == '__main__':

@@ -31,7 +31,7 @@ def ctl_commands(tree):
     ctl = code(tree, 'tools/ctl/')
     lists = re.findall(r'_commands\(\) \{\n +static .*?\};', ctl, re.DOTALL)
     synopses = set(re.findall(r'\{\s*"(.*?)",', ''.join(lists).replace('...', '…')))
-    words, = re.findall(r'"use: entities \[(.*)\]"', ctl)
+    words, = re.findall(r'"use: entities \[(.*)\]"', re.sub(r'"\s+"', '', ctl))
     synopses.remove('entities [WORD]…')
     synopses |= {'entities', *(f'entities {word}' for word in words.split(' | '))}
     listed = quoted_messages(section(tree[_CTL], 'Commands'))

@@ -19,6 +19,14 @@ std::string bytes_of_rank(uint64_t rank) {
   return bytes;
 }
 
+// A date such as 20300131 would count as milliseconds, and the wrong runs might be erased.
+bool is_plausible(std::optional<run_time> bound) {
+  const auto begin_of = [](int year) {
+    return std::chrono::sys_days(std::chrono::year(year) / 1 / 1);
+  };
+  return !bound || (*bound >= begin_of(2000) && *bound < begin_of(2200));
+}
+
 bool is_cursor(const std::string& text) {
   const auto is_digit = [](char c) { return absl::ascii_isxdigit(c) && !absl::ascii_isupper(c); };
   return text.size() % 2 == 0 && text.size() / 2 > time_bytes_in_position &&
@@ -54,6 +62,11 @@ position_range positions_in(const list_runs& m) {
 }
 
 caf::error check_listing(const list_runs& m) {
+  if (m.phase == run_phase::none) return make_error(raft_errc::invalid, "phase: no run has `none`");
+  if (!is_plausible(m.from) || !is_plausible(m.before))
+    return make_error(
+        raft_errc::invalid,
+        "from, before: expected a time from 2000 to 2199, such as 2030-01-31T12:00:00Z");
   if (!m.after.empty() && !is_cursor(m.after))
     return make_error(raft_errc::invalid, "after: it must be the `next` of an earlier page");
   return check_listing(list_entities{.prefix = m.prefix, .limit = m.limit});

@@ -15,6 +15,7 @@ using bulk_change = troupe::entity_detail::bulk_change;
 
 class listing_test : public replicas_test {
  protected:
+  listing_test() { now_ = troupe::log_time(1'800'000'000'000); }
   // The run stays open, finishes, or fails.
   void start_run(const std::string& key, int64_t n) {
     script::function = [](flow& w, int64_t how) -> std::string {
@@ -150,6 +151,11 @@ TEST_F(listing_test, a_wrong_listing_is_refused) {
   start_run("a", 1);
   EXPECT_THAT(error_of("counter", {}), HasSubstr("counter is no workflow"));
   EXPECT_THAT(error_of("script", {.limit = 1001}), HasSubstr("1 to 1000"));
+  EXPECT_THAT(error_of("script", {.phase = run_phase::none}), HasSubstr("phase: no run"));
+  for (const auto date : {20300131ms, 20300131120000ms}) {
+    EXPECT_THAT(error_of("script", {.from = troupe::run_time(date)}), HasSubstr("2000 to 2199"));
+    EXPECT_THAT(error_of("script", {.before = troupe::run_time(date)}), HasSubstr("2000 to 2199"));
+  }
   for (const char* after : {"a", "7fffffffffffffff", "7fffffffffffffffzz"})
     EXPECT_THAT(error_of("script", {.after = after}), HasSubstr("`next` of an earlier page"));
 }

@@ -28,7 +28,7 @@ absl::StatusOr<filter_words> split_filter(words args) {
   for (const auto& word : args) {
     if (!word.contains('='))
       return absl::InvalidArgumentError(absl::StrCat(
-          "'", for_terminal(word), "' is no filter, such as phase=failed or key=ann-1"));
+          "'", for_terminal(word), "' is no filter, such as phase=failed or prefix=ann-"));
     all.push_back(absl::StrSplit(word, absl::MaxSplits('=', 1)));
   }
   return all;
@@ -150,12 +150,11 @@ class bulk_plan {
       }
     shown.finish();
     const auto skipped = count_ - total_.changed;
-    if (skipped != 0 && total_.changed == 0) return say(refused, for_terminal(total_.error));
+    if (skipped != 0 && total_.changed == 0) return say(refused, total_.error);
     print_result(chosen, {{rules_of(what_).done, total_.changed}, {"skipped", skipped}},
                  absl::StrCat(rules_of(what_).done, ": ", total_.changed, "\n"));
     if (skipped == 0) return done;
-    return say(degraded,
-               absl::StrCat("skipped: ", skipped, ", first the ", for_terminal(total_.error)));
+    return say(degraded, absl::StrCat("skipped: ", skipped, ", first the ", total_.error));
   }
 
  private:

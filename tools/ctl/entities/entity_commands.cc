@@ -63,7 +63,9 @@ absl::StatusOr<action> parse_runs(words args) {
   return at_shards(std::move(list));
 }
 
-template <entity_detail::bulk_change::action what>
+using bulk_action = entity_detail::bulk_change::action;
+
+template <bulk_action what>
 absl::StatusOr<action> parse_change_of_runs(words args) {
   TROUPE_TRY_LET(auto change, parse_run_change(what, args));
   return at_shards(std::move(change));
@@ -193,7 +195,6 @@ absl::StatusOr<action> parse_fail_task(words args) {
 }  // namespace
 
 std::span<const command> entity_commands() {
-  using change = entity_detail::bulk_change::action;
   static constexpr command all[] = {
       {"entity TYPE KEY", parse_type_and_key<show_entity>,
        "prints an entity's state, timers, calls and tasks as JSON"},
@@ -204,11 +205,11 @@ std::span<const command> entity_commands() {
       {"fail-task TASK", parse_fail_task, "answers the task with that id with an error"},
       {"runs TYPE [FILTER]...", parse_runs,
        "lists a workflow's newest runs, by phase=, prefix=, from=, before= and limit="},
-      {"cancel-runs TYPE [FILTER]...", parse_change_of_runs<change::cancel>,
+      {"cancel-runs TYPE [FILTER]...", parse_change_of_runs<bulk_action::cancel>,
        "cancels the open runs that match, or the one with key="},
-      {"retry-runs TYPE [FILTER]...", parse_change_of_runs<change::retry>,
+      {"retry-runs TYPE [FILTER]...", parse_change_of_runs<bulk_action::retry>,
        "retries the failed ones"},
-      {"erase-runs TYPE [FILTER]...", parse_change_of_runs<change::erase>,
+      {"erase-runs TYPE [FILTER]...", parse_change_of_runs<bulk_action::erase>,
        "erases those that have ended"},
       {"abandon TYPE KEY", parse_type_and_key<abandon_run>,
        "ends that run of a workflow, and undoes nothing"},

@@ -346,7 +346,7 @@ TEST(workflow_test, a_run_receives_its_methods) {
 
 TEST(workflow_test, steps_are_methods_and_have_their_names) {
   using purchases = troupe::workflow<purchase>;
-  static_assert(purchases::public_messages::has<purchase> && purchases::public_messages::size == 4);
+  static_assert(purchases::public_messages::has<purchase> && purchases::public_messages::size == 6);
   troupe::entity_world<account, purchases> world;
   ASSERT_TRUE(world.ask<account>("ann").credit(20));
   const auto buy = [&](uint32_t cents) {

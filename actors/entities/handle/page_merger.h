@@ -28,7 +28,7 @@ struct paging<list_entities> {
   static auto& items(page& p) { return p.keys; }
   static bool has_more(const page& p) { return p.has_more; }
   static void note_more(page& p) { p.has_more = true; }
-  static const std::string& cursor(const std::string& key) { return key; }
+  static std::string cursor(const std::string& key) { return key; }
   static bool precedes(const std::string& a, const std::string& b) { return a < b; }
 };
 

@@ -17,6 +17,16 @@ namespace troupe {
 // The first byte of a workflow's state, so that replicas know it without the program's code.
 enum class run_phase : uint8_t { none, open, stopped, finished, failed, cancelled };
 
+// Only the inspectors of CAF 1.x have that member, and they take no enum without this function.
+template <class Inspector>
+requires requires(Inspector& f) { f.end_associative_array(); }
+bool inspect(Inspector& f, run_phase& phase) {
+  auto number = static_cast<uint8_t>(phase);
+  if (!f.value(number)) return false;
+  if constexpr (Inspector::is_loading) phase = run_phase{number};
+  return true;
+}
+
 // By the calendar of the shard's leader.
 using run_time = std::chrono::sys_time<std::chrono::milliseconds>;
 

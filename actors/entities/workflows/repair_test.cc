@@ -157,6 +157,7 @@ TEST_F(repair_test, a_retry_does_not_sleep_again_beside_a_failed_step) {
 TEST_F(repair_test, a_retry_begins_thousands_of_failed_steps_in_portions) {
   start([](flow& w, int64_t /*n*/) {
     std::vector<troupe::step<int64_t>> steps;
+    steps.reserve(5000);
     for (int64_t i = 0; i < 5000; ++i) steps.push_back(w.run("pay", pay{i % 2}));
     return std::to_string(std::ranges::count(w.all_of(steps), 1));
   });

@@ -99,8 +99,8 @@ action_rules rules_of(bulk_change::action what) {
   return {"erase", "erased", {finished, failed, cancelled}};
 }
 
-const std::string& key_of(const run_summary& run) { return run.key; }
-const std::string& key_of(const std::string& key) { return key; }
+std::string key_of(const run_summary& run) { return run.key; }
+std::string key_of(const std::string& key) { return key; }
 
 // The keys are found first, so that nothing changes but what the operator has had counted.
 class bulk_plan {

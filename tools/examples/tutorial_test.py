@@ -86,7 +86,7 @@ class PageTest(unittest.TestCase):
     def check_service(self, page):
         """Where the page sleeps, this waits for the results of the reads that follow."""
         server, = blocks(page, 'example: server')
-        client, = blocks(page, 'example: client')
+        client = ''.join(blocks(page, 'example: client'))
         address = '127.0.0.1:8201'
         # Those are the defaults of `serve`, which run_bash must see to replace them.
         server = (f'{server.strip()} -- --troupe.data-dir=$HOME/data '
